@@ -9,6 +9,8 @@ import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// The wanted network configuration of a node's kernel, computed by the leader.
 ///
@@ -144,6 +146,14 @@ public record NetworkOrders(
                 List<Backend> backends,
                 List<PortConfig> ports) {
             this(id, name, aliases, vip, backends, ports, List.of(), false);
+        }
+
+        /// The TCP ports of its tasks to which the nodes' proxies connect.
+        public Set<Integer> proxyPorts() {
+            Set<Integer> used = new TreeSet<>();
+            routes.forEach(route -> used.add(route.port()));
+            backends.forEach(backend -> backend.former().forEach(route -> used.add(route.port())));
+            return used;
         }
     }
 

@@ -57,10 +57,19 @@ public record Task(
     /// The task's addresses in a network.
     ///
     /// @param addresses with their prefix length: 10.0.0.5/24
-    public record Attachment(Id<Network> network, List<String> addresses, List<String> aliases) {
+    /// @param forRoutes whether this is the ingress network, and the task is there only for routes
+    public record Attachment(
+            Id<Network> network,
+            List<String> addresses,
+            List<String> aliases,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean forRoutes) {
         public Attachment {
             addresses = List.copyOf(addresses);
             aliases = List.copyOf(aliases);
+        }
+
+        public Attachment(Id<Network> network, List<String> addresses, List<String> aliases) {
+            this(network, addresses, aliases, false);
         }
     }
 

@@ -131,6 +131,20 @@ class RoutesTest {
     }
 
     @Test
+    void theFirstPublishedPortReplacesTasksAsWithoutARoute() {
+        Supplier<List<Boolean>> forRoutes = () -> cluster.settle().view.tasks().all().stream()
+                .filter(task -> task.isWanted())
+                .map(task -> task.networksAttachments().getFirst().forRoutes())
+                .toList();
+        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        assertThat(forRoutes.get()).containsExactly(true, true);
+
+        cluster.update(web, routed("web", "a.test:80", "web:1", PORT.replace("443", "8000")));
+
+        assertThat(forRoutes.get()).containsExactly(false, false);
+    }
+
+    @Test
     void aRouteStaysTakenWhileARollbackMayBringItBack() {
         String rollsBack = ", \"UpdateConfig\": {\"FailureAction\": \"rollback\", \"Monitor\": 60000000000}";
         Id<Service> web = cluster.create(routed("web", "a.test:80", "web:1", rollsBack));

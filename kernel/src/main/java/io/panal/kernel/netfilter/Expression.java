@@ -27,8 +27,12 @@ public record Expression(String name, NetlinkMessage.Part data) {
     /// Metadata of a packet; the numbers are the kernel's (`NFT_META_…`).
     public enum Meta {
         MARK(3),
+        /// The name of the interface by which it came in.
+        INCOMING(6),
         FAMILY(15),
-        PROTOCOL(16);
+        PROTOCOL(16),
+        /// 0 if the frame is addressed to this host.
+        PACKET_TYPE(19);
 
         private final int key;
 
@@ -170,7 +174,12 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     private static Expression[] named(int key, boolean is, String device) {
-        return named(key, is, Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES));
+        return named(key, is, interfaceName(device));
+    }
+
+    /// An interface's name as a register has it.
+    public static byte[] interfaceName(String device) {
+        return Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES);
     }
 
     private static Expression[] named(int key, boolean is, byte[] name) {

@@ -84,7 +84,7 @@ public enum Field {
                 .toList());
     }
 
-    private static byte[] entry(int number, byte[] value) {
+    static byte[] entry(int number, byte[] value) {
         return concatenated(List.of(new byte[] {(byte) number, (byte) value.length}, value));
     }
 

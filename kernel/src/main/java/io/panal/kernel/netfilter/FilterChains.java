@@ -41,6 +41,7 @@ public final class FilterChains {
             Attributes chain = reply.attributes(4);
             Optional<Nftables.Family> family = Arrays.stream(Nftables.Family.values())
                     .filter(each -> each != Nftables.Family.NETDEV
+                            && each != Nftables.Family.BRIDGE
                             && each.number() == reply.body().get(0))
                     .findFirst();
             Optional<Integer> number = chain.nested(4).flatMap(hook -> hook.big32(1));

@@ -54,6 +54,7 @@ public final class Nftables {
         INET(1),
         IPV4(2),
         NETDEV(5),
+        BRIDGE(7),
         IPV6(10);
 
         private final int number;
@@ -72,6 +73,7 @@ public final class Nftables {
                 case INET -> "inet";
                 case IPV4 -> "ip";
                 case NETDEV -> "netdev";
+                case BRIDGE -> "bridge";
                 case IPV6 -> "ip6";
             };
         }
@@ -100,6 +102,8 @@ public final class Nftables {
     public enum Type {
         ADDRESS4(7, 4),
         ADDRESS6(8, 16),
+        MAC(9, 6),
+        INTERFACE(41, 16),
         PROTOCOL(12, 1),
         PORT(13, 2),
         NUMBER(4, 4);
@@ -238,6 +242,13 @@ public final class Nftables {
 
     public Nftables set(String name, Type... key) {
         newSet(name, List.of(key));
+        return this;
+    }
+
+    /// Adds a set of interface names. `nft` lists them as empty unless the user data say that they are in
+    /// the host's byte order.
+    public Nftables interfaceSet(String name) {
+        newSet(name, List.of(Type.INTERFACE)).bytes(13, Field.entry(0, Expression.host32(1)));
         return this;
     }
 

@@ -168,7 +168,7 @@ public final class Dataplane implements Closeable {
         hostNetworks = new HostNetworks(this, route, devices, attachments);
     }
 
-    private TaskAttachments.Devices devices() {
+    private TaskAttachments.Devices devices() throws IOException {
         Ipv6Forwarding ipv6 = new Ipv6Forwarding(route, settings);
         GatewayBridge gateway = new GatewayBridge(route, settings, place.pools());
         Bridges bridges = new Bridges(route, settings, ipv6);
@@ -180,8 +180,8 @@ public final class Dataplane implements Closeable {
                 bridges,
                 parents,
                 new VethPairs(route, overlays, gateway, bridges, parents),
-                new NodePorts(
-                        new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall));
+                new NodePorts(new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall),
+                new TaskFilters(overlays, netfilter));
     }
 
     /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].
@@ -426,6 +426,18 @@ public final class Dataplane implements Closeable {
         periodicCheck.start();
         driftCheck.noteOwnChange();
         return attachments.attach(wanted);
+    }
+
+    /// Says what runs in an attached network. Call it before the container starts, and in a new daemon before the
+    /// first [#apply].
+    ///
+    /// @param service its key in [NetworkState#targets]; empty if it has none
+    /// @param isAdmin whether it has `NET_ADMIN`, and so may send under other addresses than its own
+    public void describe(String taskId, String service, boolean isAdmin) {
+        try (var _ = lock()) {
+            tasks.find(taskId).ifPresent(plan -> devices.filters().describe(plan, service, isAdmin));
+            attachments.matchFilters();
+        }
     }
 
     /// The network of a task, if it is ready.

@@ -60,6 +60,7 @@ final class DriftCheck implements Closeable {
         if (attachments.state().isPresent()) {
             overlays.match(attachments.state().get(), tasks, found, findings);
         }
+        attachments.state().ifPresent(state -> devices.filters().match(state, tasks, found, findings));
         if (isGatewayWanted()) {
             devices.gateway().match(subnets(), findings);
         }

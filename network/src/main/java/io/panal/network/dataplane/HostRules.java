@@ -25,6 +25,7 @@ final class HostRules {
     private static final int SOURCE4 = 12;
     private static final int DESTINATION4 = 16;
     private static final int SOURCE6 = 8;
+    private static final int DESTINATION6 = 24;
     /// Docker's swarm redirects a port at priority -100 even if it could not open it; the later rule would win.
     private static final int BEFORE_IPTABLES = -101;
 
@@ -36,6 +37,12 @@ final class HostRules {
         table.chain("own", "nat", Nftables.Hook.OUTPUT, BEFORE_IPTABLES);
         // A nat chain sees only the first packet of each connection.
         table.chain("refuse", "nat", Nftables.Hook.INPUT, 100);
+        // Otherwise a route would give the tasks of internal networks a way outside.
+        table.rule(
+                "arriving",
+                all(incoming(true, HostTable.INGRESS), SenderRules.isFromRoutedTask(), one(Expression.drop())));
+        // With br_netfilter this hook comes before the kernel's own check.
+        table.rule("arriving", all(inSubnet(DESTINATION6, Cidr.of("::1/128")), one(Expression.drop())));
         for (PortScope scope : PortScope.values()) {
             addMaps(table, scope);
             addPublishing(table, scope, entry.ipv6());
@@ -202,6 +209,12 @@ final class HostRules {
         // From outside, containers are reachable only by published ports.
         for (String device : List.of(HostTable.INGRESS, HostTable.GATEWAY)) {
             table.rule("forwarded", all(outgoing(true, device), dropUnpublished()));
+            table.rule(
+                    "forwarded",
+                    all(
+                            outgoing(true, device),
+                            hasBits(Expression.Connection.STATE, Expression.STATE_NEW, false),
+                            one(Expression.drop())));
         }
         for (BridgeNetwork bridge : bridges) {
             addBridgeFilter(table, bridge);

@@ -276,6 +276,7 @@ final class LocalTasks implements Closeable {
     /// Gives tasks behind published ports the routes to all entry nodes, if replies need them
     /// ([ReplyRouting#ROUTES]).
     void matchEntries(NetworkState state, List<String> found) {
+        state.ingress().ifPresent(ingress -> matchSubnets(ingress, found));
         if (replyRouting == ReplyRouting.HOOK || state.ingress().isEmpty()) {
             return;
         }
@@ -284,13 +285,33 @@ final class LocalTasks implements Closeable {
         ingress.hostAddress().ifPresent(own -> entries.add(Cidr.of(own).address()));
         ingress.peers().forEach(peer -> entries.add(InetAddress.ofLiteral(peer.ip())));
         for (Task task : tasks.values()) {
-            if (task.plan().endpointOn(ingress.id()).isPresent()) {
+            if (task.plan().task().isInMesh(Optional.of(ingress.id()))) {
                 try {
                     task.namespace().matchEntries(entries);
                 } catch (IOException failure) {
                     found.add("published ports do not work through all nodes for task %s: %s"
                             .formatted(task.plan().task().taskId(), failure.getMessage()));
                 }
+            }
+        }
+    }
+
+    /// The ingress network grows, and proxies on the nodes in its new subnets need answers too.
+    private void matchSubnets(OverlayNetwork ingress, List<String> found) {
+        List<Cidr> subnets = ingress.subnets().stream()
+                .map(subnet -> Cidr.of(subnet.cidr()))
+                .filter(subnet -> !subnet.isIpv6())
+                .toList();
+        for (Task task : tasks.values()) {
+            Optional<TaskEndpoint> endpoint =
+                    task.plan().endpointOn(ingress.id()).filter(TaskEndpoint::isForRoutes);
+            try {
+                if (endpoint.isPresent()) {
+                    task.namespace().addSubnets(endpoint.get(), subnets);
+                }
+            } catch (IOException failure) {
+                found.add("routes do not work through all nodes for %s: %s"
+                        .formatted(task.plan().owner(), failure.getMessage()));
             }
         }
     }

@@ -11,6 +11,7 @@ import io.panal.network.encryption.EncryptionLink;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.task.Deviations;
 import io.panal.network.task.KernelSettings;
+import io.panal.network.task.SetTable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,10 +38,12 @@ final class OverlayBridge implements Closeable {
 
     private final NetworkNamespace namespace;
     private final Netlink inside;
+    private final Netlink netfilter;
     private final NamespaceChanges changes;
     /// The hosts that the IPsec tunnel leads to, as of the last orders. The kernels agree on them without
     /// orders, so a later difference is no fault.
     private Set<InetAddress> directPeers = Set.of();
+    private Optional<SetTable> senders = Optional.empty();
     private int mtu;
     private Optional<Shape> shape = Optional.empty();
     private Map<InetAddress, InetAddress> matchedPeers = Map.of();
@@ -48,12 +51,13 @@ final class OverlayBridge implements Closeable {
     private OverlayBridge(NetworkNamespace namespace, Sockets sockets) {
         this.namespace = namespace;
         inside = sockets.route();
+        netfilter = sockets.netfilter();
         changes = new NamespaceChanges(sockets.notifications());
     }
 
-    private record Sockets(Netlink route, KernelNotifications notifications) {
+    private record Sockets(Netlink route, Netlink netfilter, KernelNotifications notifications) {
         static Sockets openHere() throws IOException {
-            return new Sockets(Netlink.routeHere(), KernelNotifications.ofForwardingHere());
+            return new Sockets(Netlink.routeHere(), Netlink.netfilterHere(), KernelNotifications.ofForwardingHere());
         }
     }
 
@@ -115,7 +119,16 @@ final class OverlayBridge implements Closeable {
 
     /// Whether any program has changed something in the namespace since the last call.
     boolean hasChanged() throws IOException {
-        return changes.hasChanged();
+        return changes.hasChanged() || (senders.isPresent() && senders.get().hasChanged());
+    }
+
+    /// The table of [SenderRules].
+    SetTable senders(boolean isIngress) throws IOException {
+        if (senders.isEmpty()) {
+            senders = Optional.of(new SetTable(
+                    netfilter, SenderRules.TABLE, isIngress ? SenderRules::addIngress : SenderRules::addOverlay));
+        }
+        return senders.get();
     }
 
     /// Makes bridge, tunnel and the entries for remote endpoints match.
@@ -418,7 +431,8 @@ final class OverlayBridge implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (changes) {
+        try (changes;
+                netfilter) {
             inside.close();
         }
     }

@@ -51,13 +51,7 @@ final class SandboxFiles {
                         .noneMatch(endpoint ->
                                 endpoint.isOnParent() && endpoint.device().equals(hop.device())))
                 .map(hop -> Cidr.shown(hop.gateway()));
-        int inNetworks = plan.endpoints().stream()
-                .mapToInt(endpoint -> endpoint.addresses().size())
-                .sum();
-        Stream<String> own = Stream.concat(
-                        plan.endpoints().stream().flatMap(endpoint -> endpoint.addresses().stream()),
-                        plan.gatewayAddress().stream())
-                .limit(Math.max(1, inNetworks))
+        Stream<String> own = plan.namedAddresses().stream()
                 .filter(address -> !address.address().isLinkLocalAddress())
                 .map(address ->
                         Cidr.shown(address.address()) + "\t" + names(plan.task().hostname()));

@@ -53,7 +53,8 @@ final class TaskAttachments {
             Bridges bridges,
             ParentInterfaces parents,
             VethPairs vethPairs,
-            NodePorts ports) {
+            NodePorts ports,
+            TaskFilters filters) {
         /// Finds a network of this host alone.
         Optional<HostNetwork> hostNetwork(String networkId) {
             return bridges.find(networkId).<HostNetwork>map(bridge -> bridge).or(() -> parents.find(networkId));
@@ -114,6 +115,11 @@ final class TaskAttachments {
         tasks.matchNames(state, own);
     }
 
+    /// A failure is reported and tried again by the next check.
+    void matchFilters() {
+        state.ifPresent(now -> devices.filters().match(now, tasks, new ArrayList<>(), Deviations.ordered()));
+    }
+
     void endDeadConnections() {
         tasks.endDeadConnections(state, hostConnections());
     }
@@ -132,6 +138,9 @@ final class TaskAttachments {
         if (mayReplaceTable()) {
             Set<HostPortKey> opened = devices.ports().match(state, tasks.readyPlans(), tasks.preparing(), found);
             tasks.published(opened, devices.ports()::servers, hostConnections());
+            if (state.isEmpty()) {
+                devices.filters().clear();
+            }
         }
     }
 
@@ -203,6 +212,7 @@ final class TaskAttachments {
         devices.ports().reserveNew(before.task().hostPorts(), next.task().hostPorts());
         place.plan(next.task().taskId()).write(next);
         tasks.changePlan(next);
+        matchFilters();
         try {
             devices.vethPairs().disconnect(before, removed, namespace.namespace());
             TaskNamespace.Connection connection = here -> {
@@ -224,6 +234,7 @@ final class TaskAttachments {
             TaskPlan rest = before.without(removed);
             place.plan(rest.task().taskId()).write(rest);
             tasks.changePlan(rest);
+            matchFilters();
             throw failure;
         } finally {
             matchNames();
@@ -288,9 +299,7 @@ final class TaskAttachments {
 
     /// Whether the task needs the gateway bridge, because none of its networks gives it the access that it needs.
     private boolean needsGatewayBridge(TaskNetwork wanted) {
-        Optional<String> ingressId = ingressId();
-        boolean throughIngress =
-                wanted.attachments().stream().anyMatch(each -> ingressId.equals(Optional.of(each.networkId())));
+        boolean throughIngress = wanted.isInMesh(ingressId());
         boolean isOnBridge = wanted.attachments().stream()
                 .anyMatch(each -> devices.bridges().find(each.networkId()).isPresent());
         // A macvlan or ipvlan network gives access to the outside, but no port
@@ -320,8 +329,9 @@ final class TaskAttachments {
         Path path = place.namespaces().resolve(plan.task().taskId());
         new NetworkNamespace(path).remove();
         TaskNamespace.Connection connection = here -> {
-            devices.vethPairs().connect(plan, plan.endpoints(), preparation.connectors(), here);
+            devices.vethPairs().connect(plan, plan.endpoints(false), preparation.connectors(), here);
             devices.vethPairs().connectGateway(plan, here);
+            devices.vethPairs().connect(plan, plan.endpoints(true), preparation.connectors(), here);
         };
         return TaskNamespace.create(path, plan, connection, outboundRoutes(plan));
     }
@@ -330,6 +340,7 @@ final class TaskAttachments {
         lock.lock();
         try {
             tasks.add(plan, namespace, false);
+            matchFilters();
             matchNames();
             if (state.isPresent()) {
                 tasks.matchServices(state.get(), plan.task().taskId());
@@ -364,7 +375,9 @@ final class TaskAttachments {
             return Optional.of(new TaskNamespace.OutboundRoutes(ofHostNetworks, false, replyRouting, Optional.empty()));
         }
         return state.flatMap(NetworkState::ingress)
-                .flatMap(overlay -> plan.endpointOn(overlay.id()).flatMap(own -> throughIngress(overlay, own)));
+                .flatMap(overlay -> plan.endpointOn(overlay.id())
+                        .filter(own -> !own.isForRoutes())
+                        .flatMap(own -> throughIngress(overlay, own)));
     }
 
     private Optional<TaskNamespace.OutboundRoutes> throughIngress(OverlayNetwork ingress, TaskEndpoint endpoint) {
@@ -426,6 +439,7 @@ final class TaskAttachments {
     /// The kernel removes the veth pairs together with the namespace, many at a time, so the caller need not wait.
     private void forget(TaskPlan plan) throws IOException {
         tasks.remove(plan.task().taskId());
+        devices.filters().forget(plan.task().taskId());
         plan.gatewayAddress().ifPresent(own -> devices.gateway().release(own.address()));
         removeFiles(plan.task().taskId());
         if (!plan.task().hostPorts().isEmpty()) {

@@ -3,6 +3,7 @@ package io.panal.network.plan;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,18 +14,37 @@ import java.util.stream.Collectors;
 /// @param dataPathPort UDP port of VXLAN; Docker's default is 4789
 /// @param overlays the networks that this node takes part in
 /// @param nodes the addresses of all nodes of the swarm, as they report them; empty if the leader does not tell
-public record NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays, List<String> nodes) {
+/// @param targets by service id, the ports on which its tasks take connections from the ingress network
+public record NetworkState(
+        String nodeAddress,
+        int dataPathPort,
+        List<OverlayNetwork> overlays,
+        List<String> nodes,
+        Map<String, Set<HostPortKey>> targets) {
     public NetworkState {
         overlays = List.copyOf(overlays);
         nodes = List.copyOf(nodes);
+        targets = Map.copyOf(targets);
+    }
+
+    /// For tasks that are not described as those of a service: each takes the targets of all published ports.
+    public NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays, List<String> nodes) {
+        this(nodeAddress, dataPathPort, overlays, nodes, Map.of("", allTargets(overlays)));
     }
 
     public NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays) {
         this(nodeAddress, dataPathPort, overlays, List.of());
     }
 
+    private static Set<HostPortKey> allTargets(List<OverlayNetwork> overlays) {
+        return overlays.stream()
+                .flatMap(overlay -> overlay.published().stream())
+                .flatMap(port -> HostPortKey.of(port.protocol(), port.targetPort(), "").stream())
+                .collect(Collectors.toSet());
+    }
+
     public NetworkState withOverlays(List<OverlayNetwork> others) {
-        return new NetworkState(nodeAddress, dataPathPort, others, nodes);
+        return new NetworkState(nodeAddress, dataPathPort, others, nodes, targets);
     }
 
     /// The addresses that may send to this node: those of all nodes, or else the hosts of remote endpoints.

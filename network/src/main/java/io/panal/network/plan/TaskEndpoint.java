@@ -72,6 +72,11 @@ public record TaskEndpoint(
         }
     }
 
+    /// Whether it only answers the nodes' proxies. All else in the task is as it would be without this endpoint.
+    public boolean isForRoutes() {
+        return local.isEmpty() && device.equals(TaskNetwork.Attachment.ROUTES_DEVICE);
+    }
+
     /// All addresses, IPv4 first.
     public List<Cidr> addresses() {
         return Stream.concat(Stream.of(address), moreAddresses.stream()).toList();

@@ -1,6 +1,7 @@
 package io.panal.network.plan;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -39,6 +40,13 @@ public record TaskNetwork(
     /// Whether this is the network of a standalone container.
     public boolean isStandalone() {
         return isStandalone(taskId);
+    }
+
+    /// Whether published ports lead to the task over this ingress network, which then is its way outside.
+    public boolean isInMesh(Optional<String> ingressId) {
+        return attachments.stream()
+                .anyMatch(each -> ingressId.equals(Optional.of(each.networkId()))
+                        && !each.device().equals(Attachment.ROUTES_DEVICE));
     }
 
     /// The same task with additional networks.
@@ -81,6 +89,9 @@ public record TaskNetwork(
             String mac,
             long priority,
             String device) {
+        /// The interface of a task that is in the ingress network only to answer the nodes' proxies.
+        public static final String ROUTES_DEVICE = "routes";
+
         public Attachment {
             aliases = List.copyOf(aliases);
             moreAddresses = List.copyOf(moreAddresses);
@@ -102,6 +113,10 @@ public record TaskNetwork(
 
         public Attachment(String networkId, String addressCidr, List<String> aliases) {
             this(networkId, addressCidr, aliases, List.of());
+        }
+
+        public Attachment withDevice(String name) {
+            return new Attachment(networkId, addressCidr, aliases, moreAddresses, onLinkSubnets, mac, priority, name);
         }
     }
 

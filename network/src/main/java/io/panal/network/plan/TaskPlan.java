@@ -15,10 +15,13 @@ import java.util.stream.Stream;
 /// A task's network as this node implements it: the wanted network, with the names and addresses that this node has
 /// chosen. [TaskPlanFile] stores it for the next daemon.
 ///
-/// @param endpoints in the order of the task's interfaces; the ingress network is first
+/// @param endpoints in the order of the task's interfaces; the ingress network is first, or last if it is
+///     [only for routes][TaskEndpoint#isForRoutes]
 /// @param gatewayAddress the task's address on the gateway bridge, if it is connected to it
 public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<Cidr> gatewayAddress) {
-    private static final String PORT_PREFIX = "t-";
+    /// Begins the names of tasks' bridge ports in overlays.
+    public static final String PORT_PREFIX = "t-";
+
     private static final String DEFAULT_DEVICE = "eth";
     /// Standalone containers join and leave networks, so the gateway bridge's interface cannot have the next
     /// number.
@@ -47,6 +50,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
             endpoints.add(
                     TaskEndpoint.of(attachment, device(attachment, devices), networks.apply(attachment.networkId())));
         }
+        endpoints.sort(Comparator.comparing(TaskEndpoint::isForRoutes));
         return new TaskPlan(task, endpoints, gatewayAddress);
     }
 
@@ -150,7 +154,24 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
 
     /// The name of the task's interface on the gateway bridge.
     public String gatewayDevice() {
-        return task.isStandalone() ? STANDALONE_GATEWAY_DEVICE : DEFAULT_DEVICE + endpoints.size();
+        return task.isStandalone()
+                ? STANDALONE_GATEWAY_DEVICE
+                : DEFAULT_DEVICE + endpoints(false).size();
+    }
+
+    /// The endpoint that is [only for routes][TaskEndpoint#isForRoutes], or all others.
+    public List<TaskEndpoint> endpoints(boolean forRoutes) {
+        return endpoints.stream()
+                .filter(each -> each.isForRoutes() == forRoutes)
+                .toList();
+    }
+
+    /// The addresses of the task's host name: those in its networks, or else that on the gateway bridge.
+    public List<Cidr> namedAddresses() {
+        List<Cidr> inNetworks = endpoints(false).stream()
+                .flatMap(each -> each.addresses().stream())
+                .toList();
+        return inNetworks.isEmpty() ? gatewayAddress.stream().toList() : inNetworks;
     }
 
     /// The next hop of a default route, and the interface that leads to it.

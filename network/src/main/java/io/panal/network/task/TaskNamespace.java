@@ -45,6 +45,7 @@ public final class TaskNamespace implements Closeable {
     private final KernelNotifications notifications;
     private final TableWatch tables;
     private final Set<InetAddress> entries = new HashSet<>();
+    private final Set<Cidr> addedSubnets = new HashSet<>();
     private boolean haveLinksChanged;
     /// Present if the task has an [IPv6 alias][Ipv6Aliases].
     private Optional<Ipv6Relay> relay = Optional.empty();
@@ -372,6 +373,7 @@ public final class TaskNamespace implements Closeable {
                 }
                 configure(route, plan, outbound);
                 entries.clear();
+                addedSubnets.clear();
             }
         }
     }
@@ -425,6 +427,20 @@ public final class TaskNamespace implements Closeable {
         }
         entries.addAll(added);
         entries.removeAll(removed);
+    }
+
+    /// Adds routes to the IPv4 subnets of an endpoint's network. Safe to repeat.
+    public void addSubnets(TaskEndpoint endpoint, List<Cidr> subnets) throws IOException {
+        InetAddress own = endpoint.address().address();
+        for (Cidr subnet : subnets) {
+            if (!subnet.contains(own) && !addedSubnets.contains(subnet)) {
+                try (Netlink route = Netlink.route(namespace)) {
+                    int index = Links.required(route, endpoint.device()).index();
+                    route.send(Routes.connectedRoute(index, own, subnet.address(), subnet.prefix()));
+                }
+                addedSubnets.add(subnet);
+            }
+        }
     }
 
     /// The mark of a node: its address as a number in the machine's byte order.

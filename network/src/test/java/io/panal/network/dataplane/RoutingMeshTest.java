@@ -173,7 +173,7 @@ class RoutingMeshTest {
         return Long.parseLong(lines.getLast().split(" ")[column]);
     }
 
-    private static void until(Callable<Boolean> condition) throws Exception {
+    static void until(Callable<Boolean> condition) throws Exception {
         Instant deadline = Instant.now().plusSeconds(30);
         boolean isTrue = false;
         while (!isTrue) {

@@ -4,6 +4,8 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Capabilities;
 import io.panal.core.api.Filters;
 import io.panal.core.host.EndpointConfig;
 import io.panal.network.dataplane.Dataplane;
@@ -102,6 +104,7 @@ public final class ContainerNetworks {
         NamesPlan own = asked.knowing(
                 Stream.concat(asked.hosts().stream(), linked.stream()).toList());
         Sandbox sandbox = attach(container.id(), container.plan().name(), own, endpoints, ports(details));
+        describe(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
             String id = here(endpoint.network()).map(LocalNetwork::id).orElse("");
             for (Sandbox.Endpoint made : sandbox.endpoints()) {
@@ -112,6 +115,15 @@ public final class ContainerNetworks {
         }
         boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
         return Optional.of(named ? resolving(own, sandbox) : listed(own, sandbox));
+    }
+
+    /// Tells the data plane what runs in a container's network.
+    public static void describe(Dataplane dataplane, Container container) throws IOException {
+        Optional<Owner.OfTask> task = container.plan().origin().task();
+        dataplane.describe(
+                task.map(own -> own.task().value()).orElseGet(() -> name(container.id())),
+                task.map(own -> own.service().value()).orElse(""),
+                Capabilities.of(container.plan().host().security(), -1).contains("CAP_NET_ADMIN"));
     }
 
     private Sandbox attach(

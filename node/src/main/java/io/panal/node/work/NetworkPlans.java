@@ -11,6 +11,7 @@ import io.panal.core.model.Task;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.encryption.OverlayKeys;
 import io.panal.network.plan.Cidr;
+import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskNetwork;
@@ -19,9 +20,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Translates core's network orders into the data plane's state.
@@ -41,7 +45,25 @@ final class NetworkPlans {
                 orders.overlays().stream()
                         .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
                         .toList(),
-                orders.nodes());
+                orders.nodes(),
+                targets(orders));
+    }
+
+    private static Map<String, Set<HostPortKey>> targets(NetworkOrders orders) {
+        return orders.overlays().stream()
+                .filter(NetworkOrders.Overlay::ingress)
+                .flatMap(overlay -> overlay.services().stream())
+                .collect(Collectors.groupingBy(
+                        service -> service.id().value(),
+                        Collectors.flatMapping(NetworkPlans::targets, Collectors.toSet())));
+    }
+
+    private static Stream<HostPortKey> targets(NetworkOrders.Balanced service) {
+        return Stream.concat(
+                        service.ports().stream()
+                                .map(port -> HostPortKey.of(port.protocol().word(), port.targetPort(), "")),
+                        service.proxyPorts().stream().map(port -> HostPortKey.of("tcp", port, "")))
+                .flatMap(Optional::stream);
     }
 
     private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, KnownServices known) {
@@ -160,8 +182,9 @@ final class NetworkPlans {
 
     /// Whether a task can reach addresses outside: false if all its networks are internal.
     static boolean reachesOutside(Assignment order, NetworkOrders orders) {
-        return order.attachments().isEmpty()
+        return order.attachments().stream().allMatch(Task.Attachment::forRoutes)
                 || order.attachments().stream()
+                        .filter(own -> !own.forRoutes())
                         .anyMatch(own -> orders.overlays().stream()
                                 .noneMatch(overlay ->
                                         overlay.internal() && overlay.id().equals(own.network())));
@@ -178,13 +201,16 @@ final class NetworkPlans {
                 order.attachments().stream()
                         .filter(attachment -> !attachment.addresses().isEmpty())
                         .map(attachment -> new TaskNetwork.Attachment(
-                                attachment.network().value(),
-                                attachment.addresses().getFirst(),
-                                List.of(),
-                                attachment
-                                        .addresses()
-                                        .subList(1, attachment.addresses().size()),
-                                otherSubnets(attachment.addresses().getFirst(), attachment.network(), orders)))
+                                        attachment.network().value(),
+                                        attachment.addresses().getFirst(),
+                                        List.of(),
+                                        attachment
+                                                .addresses()
+                                                .subList(
+                                                        1,
+                                                        attachment.addresses().size()),
+                                        otherSubnets(attachment.addresses().getFirst(), attachment.network(), orders))
+                                .withDevice(attachment.forRoutes() ? TaskNetwork.Attachment.ROUTES_DEVICE : ""))
                         .toList(),
                 order.hostPorts().stream().map(NetworkPlans::hostPort).toList(),
                 reachesOutside(order, orders),

@@ -12,6 +12,7 @@ import io.panal.core.model.Task;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.time.Deadline;
+import io.panal.network.plan.Cidr;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -70,7 +71,8 @@ final class TaskReadiness {
                 .map(Route::port)
                 .collect(Collectors.toCollection(HashSet::new));
         for (InetSocketAddress other : others(task, service, orders, exposed)) {
-            if (takesConnections(namespace, other)) {
+            // In the ingress network only nodes reach a task.
+            if (takesConnections(isInIngress(other, orders) ? NetworkNamespace.own() : namespace, other)) {
                 taken.add(other.getPort());
             }
         }
@@ -102,6 +104,13 @@ final class TaskReadiness {
             }
         }
         return inside;
+    }
+
+    private static boolean isInIngress(InetSocketAddress place, NetworkOrders orders) {
+        return orders.overlays().stream()
+                .filter(Overlay::ingress)
+                .flatMap(overlay -> overlay.subnets().stream())
+                .anyMatch(subnet -> Cidr.of(subnet.subnet()).contains(place.getAddress()));
     }
 
     private static Set<Integer> published(Balanced service) {

@@ -32,6 +32,7 @@ import io.panal.network.dataplane.FreePort;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.keeper.VolumeKeeper;
@@ -115,6 +116,7 @@ public final class TaskWork implements AutoCloseable {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         Set<String> connected = new TreeSet<>();
         for (Container container : containers.list()) {
+            ContainerNetworks.describe(dataplane, container);
             Optional<Owner.OfTask> task = container.plan().origin().task();
             if (task.isEmpty()) {
                 // A container that has ended may be about to start again, and its networks must be attached
@@ -322,6 +324,7 @@ public final class TaskWork implements AutoCloseable {
         created.warnings()
                 .forEach(why -> LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), why)));
         taskByContainer.put(id, order.task());
+        ContainerNetworks.describe(dataplane, created.container());
         return id;
     }
 

@@ -90,7 +90,8 @@ class NetworkPlansTest {
                 Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), TaskSpec.class),
                 List.of(),
                 Stream.of(networks)
-                        .map(network -> new Task.Attachment(new Id<>(network), List.of("10.0.1.5/24"), List.of()))
+                        .map(network -> new Task.Attachment(
+                                new Id<>(network), List.of("10.0.1.5/24"), List.of(), network.equals("routes")))
                         .toList(),
                 false,
                 false,
@@ -111,6 +112,8 @@ class NetworkPlansTest {
     void aTaskReachesOutUnlessAllItsNetworksAreInternal() {
         assertThat(reachesOutside()).isTrue();
         assertThat(reachesOutside("inner")).isFalse();
+        assertThat(reachesOutside("routes", "inner")).isFalse();
+        assertThat(reachesOutside("routes")).isTrue();
         assertThat(reachesOutside("inner", "outer")).isTrue();
     }
 

@@ -140,7 +140,9 @@ public final class Allocator {
                 return task.waitingBecause(full(network), turn.now());
             }
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
-            given.add(new Task.Attachment(id, own.get(), aliases));
+            boolean forRoutes = network.spec().ingress()
+                    && service.get().spec().ingressPorts().isEmpty();
+            given.add(new Task.Attachment(id, own.get(), aliases, forRoutes));
         }
         return task.allocated(given, turn.now());
     }

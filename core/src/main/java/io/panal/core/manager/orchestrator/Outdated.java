@@ -100,6 +100,10 @@ public final class Outdated {
                 || (networks.isEmpty() && task.networksAttachments().isEmpty())) {
             return false;
         }
+        if (task.networksAttachments().stream().anyMatch(Task.Attachment::forRoutes)
+                && !service.spec().ingressPorts().isEmpty()) {
+            return true;
+        }
         List<Id<Network>> own = task.networksAttachments().stream()
                 .map(Task.Attachment::network)
                 .toList();

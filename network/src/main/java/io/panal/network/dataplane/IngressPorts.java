@@ -1,0 +1,88 @@
+package io.panal.network.dataplane;
+
+import static io.panal.kernel.netfilter.Expression.FIRST;
+import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.one;
+
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.HostPortKey;
+import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskEndpoint;
+import io.panal.network.plan.TaskPlan;
+import io.panal.network.task.Deviations;
+import io.panal.network.task.SetTable;
+import io.panal.network.task.TableCheck;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The ports on which a task takes connections from the ingress network: a table in its namespace.
+///
+/// Others are dropped, not refused: another node may learn of a new port first, and TCP tries again.
+final class IngressPorts {
+    private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_ports");
+    private static final int BEFORE_REDIRECTS = -110;
+
+    private final TaskPlan plan;
+    private final TaskEndpoint endpoint;
+    private final SetTable table;
+    private Set<HostPortKey> open = Set.of();
+    private Set<SetTable.Member> members = Set.of();
+
+    IngressPorts(Netlink netfilter, TaskPlan plan, TaskEndpoint endpoint) throws IOException {
+        this.plan = plan;
+        this.endpoint = endpoint;
+        table = new SetTable(netfilter, TABLE, this::addRules);
+    }
+
+    private void addRules(Nftables rules) {
+        rules.set("open", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
+        // A nat chain sees only the first packet of each connection.
+        rules.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_REDIRECTS);
+        rules.rule("arriving", all(Expression.incoming(false, endpoint.device()), one(Expression.accept())));
+        Expression[] isOpen = all(PortScope.ALL.portKey(), one(Expression.contained("open", FIRST)));
+        Optional<Cidr> named =
+                plan.namedAddresses().stream().filter(own -> !own.isIpv6()).findFirst();
+        if (endpoint.isForRoutes() && named.isPresent()) {
+            // Some programs listen only on the address of their host name.
+            Expression[] redirect = one(
+                    Expression.load(named.get().address().getAddress(), FIRST),
+                    Expression.newDestination(Expression.FAMILY_IPV4, FIRST));
+            rules.rule("arriving", all(isOpen, redirect));
+        }
+        rules.rule("arriving", all(isOpen, one(Expression.accept())));
+        rules.rule("arriving", Expression.drop());
+    }
+
+    /// @param ofService the ports to which nodes send the connections of the task's service
+    void match(Set<HostPortKey> ofService, OverlayNetwork ingress, Deviations findings) throws IOException {
+        Set<HostPortKey> wanted = new HashSet<>(ofService);
+        plan.task()
+                .hostPorts()
+                .forEach(port ->
+                        HostPortKey.of(port.protocol(), port.targetPort(), "").ifPresent(wanted::add));
+        if (!wanted.containsAll(open) && !isBackend(ingress)) {
+            // The task is about to stop, and other nodes may not know yet.
+            wanted.addAll(open);
+        }
+        if (!wanted.equals(open)) {
+            open = wanted;
+            members = wanted.stream()
+                    .map(port -> SetTable.Member.of("open", port.mapKey()))
+                    .collect(Collectors.toSet());
+        }
+        table.match(members, plan.owner(), findings);
+    }
+
+    private boolean isBackend(OverlayNetwork ingress) {
+        String own = Cidr.shown(endpoint.address().address());
+        return ingress.services().stream()
+                .flatMap(service -> service.backends().stream())
+                .anyMatch(backend -> backend.ip().equals(own));
+    }
+}

@@ -1,0 +1,134 @@
+package io.panal.network.dataplane;
+
+import io.panal.kernel.netlink.Netlink;
+import io.panal.network.plan.HostPortKey;
+import io.panal.network.plan.NetworkState;
+import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskEndpoint;
+import io.panal.network.plan.TaskPlan;
+import io.panal.network.task.Deviations;
+import io.panal.network.task.SetTable;
+import io.panal.network.task.SetTable.Member;
+import io.panal.network.task.TaskNamespace;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Keeps this node's tasks apart: fills the tables of [SenderRules], and each task's [IngressPorts].
+final class TaskFilters {
+    private final Overlays overlays;
+    private final SetTable gateway;
+    private final Map<String, Filtered> known = new HashMap<>();
+
+    /// What is known of an attached task.
+    private static final class Filtered {
+        String service = "";
+        boolean isAdmin;
+        Optional<IngressPorts> ports = Optional.empty();
+
+        /// Its members by network id, computed from `plan`.
+        final Map<String, List<Member>> members = new HashMap<>();
+
+        Optional<TaskPlan> plan = Optional.empty();
+    }
+
+    /// @param netfilter a socket in the host's namespace
+    TaskFilters(Overlays overlays, Netlink netfilter) throws IOException {
+        this.overlays = overlays;
+        gateway = new SetTable(netfilter, SenderRules.TABLE, SenderRules::addGateway);
+    }
+
+    /// See [Dataplane#describe].
+    void describe(TaskPlan plan, String service, boolean isAdmin) {
+        Filtered task = of(plan);
+        task.service = service;
+        task.isAdmin = isAdmin;
+        task.members.clear();
+    }
+
+    void forget(String taskId) {
+        known.remove(taskId);
+    }
+
+    private Filtered of(TaskPlan plan) {
+        Filtered task = known.computeIfAbsent(plan.task().taskId(), _ -> new Filtered());
+        if (!task.plan.equals(Optional.of(plan))) {
+            task.plan = Optional.of(plan);
+            task.members.clear();
+        }
+        return task;
+    }
+
+    /// @param found receives a sentence for each table that cannot be written
+    void match(NetworkState state, LocalTasks tasks, List<String> found, Deviations findings) {
+        List<TaskPlan> plans = tasks.readyPlans();
+        attempt("network " + Sandbox.GATEWAY_NETWORK, found, () -> matchGateway(plans, findings));
+        for (OverlayNetwork overlay : state.overlays()) {
+            List<TaskPlan> inside = plans.stream()
+                    .filter(plan -> plan.endpointOn(overlay.id()).isPresent())
+                    .toList();
+            attempt("network " + overlay.name(), found, () -> matchSenders(overlay, inside, findings));
+            for (TaskPlan plan : overlay.ingress() ? inside : List.<TaskPlan>of()) {
+                TaskNamespace namespace = tasks.namespace(plan.task().taskId()).orElseThrow();
+                Set<HostPortKey> ports = state.targets().getOrDefault(of(plan).service, Set.of());
+                attempt(
+                        plan.owner(),
+                        found,
+                        () -> ports(plan, namespace, overlay).match(ports, overlay, findings));
+            }
+        }
+    }
+
+    private static void attempt(String where, List<String> found, NamespaceChanges.Comparison step) {
+        try {
+            step.run();
+        } catch (IOException failure) {
+            found.add("could not filter the packets of %s: %s".formatted(where, failure.getMessage()));
+        }
+    }
+
+    private void matchGateway(List<TaskPlan> plans, Deviations findings) throws IOException {
+        Set<Member> members = new HashSet<>();
+        for (TaskPlan plan : plans) {
+            Filtered task = of(plan);
+            members.addAll(task.members.computeIfAbsent(
+                    Sandbox.GATEWAY_NETWORK, _ -> SenderRules.onGateway(plan, task.isAdmin)));
+        }
+        gateway.match(members, "node", findings);
+    }
+
+    private void matchSenders(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
+        Set<Member> members = new HashSet<>();
+        for (TaskPlan plan : plans) {
+            Filtered task = of(plan);
+            TaskEndpoint endpoint = plan.endpointOn(overlay.id()).orElseThrow();
+            members.addAll(task.members.computeIfAbsent(
+                    overlay.id(),
+                    _ -> overlay.ingress()
+                            ? SenderRules.onIngress(plan, endpoint)
+                            : SenderRules.onOverlay(plan, endpoint, task.isAdmin)));
+        }
+        Optional<OverlayBridge> bridge = overlays.find(overlay.id());
+        if (bridge.isPresent()) {
+            bridge.get().senders(overlay.ingress()).match(members, "network " + overlay.name(), findings);
+        }
+    }
+
+    private IngressPorts ports(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress) throws IOException {
+        Filtered task = of(plan);
+        if (task.ports.isEmpty()) {
+            TaskEndpoint endpoint = plan.endpointOn(ingress.id()).orElseThrow();
+            task.ports = Optional.of(new IngressPorts(namespace.netfilter(), plan, endpoint));
+        }
+        return task.ports.get();
+    }
+
+    /// Removes the host's table, because this node is in no swarm.
+    void clear() throws IOException {
+        gateway.remove();
+    }
+}

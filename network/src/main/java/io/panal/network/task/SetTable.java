@@ -1,0 +1,97 @@
+package io.panal.network.task;
+
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netfilter.TableContent;
+import io.panal.kernel.netlink.Netlink;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// An nf_tables table whose rules are fixed, and whose sets change. A new daemon replaces it in one transaction.
+public final class SetTable {
+    private final Netlink netfilter;
+    private final TableCheck.Table table;
+    private final Consumer<Nftables> rules;
+    private final TableWatch watch;
+    private Optional<Set<Member>> written = Optional.empty();
+
+    /// @param key in hexadecimal digits
+    public record Member(String set, String key) {
+        public static Member of(String set, byte[]... parts) {
+            return new Member(set, HexFormat.of().formatHex(Nftables.joined(parts)));
+        }
+    }
+
+    /// @param rules adds the sets, chains and rules to an empty table
+    public SetTable(Netlink netfilter, TableCheck.Table table, Consumer<Nftables> rules) throws IOException {
+        this.netfilter = netfilter;
+        this.table = table;
+        this.rules = rules;
+        watch = new TableWatch(netfilter, false);
+    }
+
+    /// Whether another program has changed a table of the namespace since the last comparison.
+    public boolean hasChanged() throws IOException {
+        return watch.hasChanged();
+    }
+
+    /// @param where the table's owner, for findings
+    public void match(Set<Member> wanted, String where, Deviations findings) throws IOException {
+        if (written.isPresent() && findings.isDeep() && (hasChanged() || findings.isThorough())) {
+            Set<Member> last = written.get();
+            Optional<String> difference =
+                    findings.tables().difference(netfilter, table, other -> write(other, Optional.empty(), last));
+            if (difference.isPresent()
+                    && findings.mends(where, table.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
+                written = Optional.empty();
+            }
+            if (findings.isMending()) {
+                watch.reset();
+            }
+        }
+        if (findings.isMending() && !written.equals(Optional.of(wanted))) {
+            Optional<Set<Member>> before = written;
+            written = Optional.empty();
+            try {
+                write(netfilter, before, wanted);
+            } catch (IOException _) {
+                // Another program may have removed the table or an element.
+                write(netfilter, Optional.empty(), wanted);
+            }
+            written = Optional.of(wanted);
+        }
+    }
+
+    private void write(Netlink into, Optional<Set<Member>> before, Set<Member> wanted) throws IOException {
+        Nftables change = new Nftables(table.family(), table.name());
+        if (before.isEmpty()) {
+            rules.accept(change.recreateTable());
+        }
+        keys(before.orElse(Set.of()), wanted).forEach(change::remove);
+        keys(wanted, before.orElse(Set.of()))
+                .forEach((set, keys) ->
+                        change.add(set, keys.stream().map(Nftables.Element::of).toList()));
+        change.commit(into);
+    }
+
+    private static Map<String, List<byte[]>> keys(Set<Member> all, Set<Member> except) {
+        return all.stream()
+                .filter(member -> !except.contains(member))
+                .collect(Collectors.groupingBy(
+                        Member::set,
+                        Collectors.mapping(member -> HexFormat.of().parseHex(member.key()), Collectors.toList())));
+    }
+
+    /// Removes the table, whoever has written it.
+    public void remove() throws IOException {
+        written = Optional.empty();
+        if (TableContent.read(netfilter, table.family(), table.name()).isPresent()) {
+            new Nftables(table.family(), table.name()).removeTable().commit(netfilter);
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package io.panal.network.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.plan.HostPortKey;
+import io.panal.network.plan.NetworkState;
+import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskNetwork;
+import io.panal.network.task.ReplyRouting;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What tasks can do to each other. Task 21 is on the second host, the others on the first. A task's number ends
+/// its addresses.
+class NeighboursTest {
+    /// Sends frames from a raw socket, and prints the names of those that arrive before the last, honest one.
+    private static final String FRAMES = """
+            import ctypes, os, socket, struct, sys
+            sender, out, receiver, into, own, to, prefix = sys.argv[1:]
+            def raw(namespace, device):
+                assert ctypes.CDLL(None).setns(os.open(namespace, os.O_RDONLY), 0) == 0
+                opened = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+                opened.bind((device, 3))
+                opened.settimeout(10)
+                return opened
+            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+            out, into = raw(sender, out), raw(receiver, into)
+            own, to = socket.inet_aton(own), socket.inet_aton(to)
+            other, h = own[:3] + bytes([99]), bytes.fromhex
+            mac = lambda ip: h('0242') + ip
+            six = lambda ip: socket.inet_pton(socket.AF_INET6, prefix)[:12] + ip
+            def ip4(source):
+                header = h('450000240000000040fd0000') + source + to
+                return h('0800') + header[:10] + struct.pack('!H', -int.from_bytes(header, 'big') % 65535) + header[12:]
+            ip6 = lambda source, kind, body: h('86dd60000000') + struct.pack('!HBB', len(body) + 16, kind, 255) + six(source) + six(to) + body
+            arp = lambda hardware, source: h('08060001080006040002') + mac(hardware) + source + mac(to) + to
+            advert = lambda target: h('8800000020000000') + six(target)
+            frames = {'mac': ip4(own), 'ip4': ip4(other), 'vlan': h('81000000') + ip4(other), 'ip6': ip6(other, 253, b''),
+                'arp': arp(own, other), 'arp-mac': arp(other, own), 'ndp': ip6(own, 58, advert(other)),
+                'ndp-options': ip6(own, 60, h('3a00010400000000') + advert(other)), 'router': ip6(own, 58, h('86') + bytes(15)),
+                'own-arp': arp(own, own), 'own6': ip6(own, 253, b''), 'own4': ip4(own)}
+            for name, frame in frames.items():
+                out.send(mac(to) + mac(other if name == 'mac' else own) + frame + name.encode().ljust(16))
+            name = ''
+            while name != 'own4':
+                frame = into.recv(2000)
+                name = frame[-16:].decode('latin1').strip() if frame[:6] == mac(to) else ''
+                if name in frames:
+                    print(name, end=' ')
+            """;
+
+    private static final String HONEST = "own-arp own6 own4 ";
+    private static final String ALIASES = "fd70:616e:616c::";
+
+    private final List<Dataplane> planes = new ArrayList<>();
+    private Hosts hosts;
+
+    @BeforeEach
+    void startHosts() throws IOException {
+        hosts = new Hosts(2);
+        for (int host = 1; host <= 2; host++) {
+            planes.add(open(host));
+            assertThat(planes.getLast().apply(state(host, 80))).isEmpty();
+        }
+    }
+
+    @AfterEach
+    void stopHosts() throws Exception {
+        hosts.close();
+    }
+
+    private Dataplane open(int host) throws IOException {
+        return hosts.dataplane(host, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofMillis(100)));
+    }
+
+    /// The second host is in a subnet of the ingress network that the tasks' attachments do not name.
+    private static NetworkState state(int host, int port) {
+        var backend = new OverlayNetwork.Backend("10.0.0.11", List.of("web.1"));
+        OverlayNetwork ingress = new OverlayNetwork(
+                "ingress",
+                "ingress",
+                4096,
+                subnets("10.0.0.0/24", "10.0.2.0/24"),
+                0,
+                true,
+                false,
+                Optional.of(host == 1 ? "10.0.0.2/24" : "10.0.2.2/24"),
+                Optional.empty(),
+                host == 1 ? peers(2, "10.0.2.2", "10.0.2.21") : peers(1, "10.0.0.2", "10.0.0.11", "10.0.0.12"),
+                List.of(new OverlayNetwork.Service("web", List.of(), List.of("10.0.0.5"), List.of(backend))),
+                List.of(new OverlayNetwork.Published("tcp", 8080, 80, List.of("10.0.0.11"), "127.0.0.1")));
+        OverlayNetwork app = new OverlayNetwork(
+                "app",
+                "app",
+                4097,
+                subnets("10.0.1.0/24", "fd00:1::/64"),
+                0,
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of());
+        return new NetworkState(
+                Hosts.address(host),
+                4789,
+                List.of(ingress, app),
+                List.of(),
+                Map.of("web", Set.of(new HostPortKey(Protocol.TCP, port, ""))));
+    }
+
+    private static List<OverlayNetwork.Subnet> subnets(String... all) {
+        return Stream.of(all).map(each -> new OverlayNetwork.Subnet(each, "")).toList();
+    }
+
+    private static List<OverlayNetwork.Peer> peers(int host, String... all) {
+        return Stream.of(all)
+                .map(each -> new OverlayNetwork.Peer(each, Hosts.address(host)))
+                .toList();
+    }
+
+    private static TaskNetwork.Attachment mesh(int task) {
+        return task == 21
+                ? new TaskNetwork.Attachment("ingress", "10.0.2.21/24", List.of(), List.of(), List.of("10.0.0.0/24"))
+                : new TaskNetwork.Attachment("ingress", "10.0.0." + task + "/24", List.of());
+    }
+
+    private static TaskNetwork.Attachment routed(int task) {
+        return mesh(task).withDevice(TaskNetwork.Attachment.ROUTES_DEVICE);
+    }
+
+    private static TaskNetwork.Attachment app(int task) {
+        return new TaskNetwork.Attachment(
+                "app", "10.0.1." + task + "/24", List.of(), List.of("fd00:1::a00:1%02x/64".formatted(task)));
+    }
+
+    private Sandbox attach(int task, boolean leadsOut, TaskNetwork.Attachment... networks) throws IOException {
+        Dataplane plane = planes.get(task / 20);
+        Sandbox sandbox = plane.attach(
+                new TaskNetwork("task" + task, "name", List.of(networks), List.of(), leadsOut, TaskNetwork.Names.NONE));
+        plane.describe("task" + task, "web", false);
+        return sandbox;
+    }
+
+    private NetworkNamespace task(int task) {
+        return new NetworkNamespace(planes.get(task / 20).namespace("task" + task));
+    }
+
+    private static String in(Path namespace, String script) {
+        return Hosts.run("nsenter", "--net=" + namespace, "sh", "-ec", script);
+    }
+
+    private static void assertNoWay(NetworkNamespace from, String address, int port) throws IOException {
+        try (SocketChannel channel = from.enter(SocketChannel::open)) {
+            assertThatIOException()
+                    .as("%s port %d", address, port)
+                    .isThrownBy(() -> channel.socket().connect(new InetSocketAddress(address, port), 100));
+        }
+    }
+
+    /// @param way the sender's interface, the receiver's, their addresses, and the network's IPv6 prefix
+    private String arriving(int task, NetworkNamespace receiver, String... way) {
+        return Hosts.run(
+                "python3",
+                "-c",
+                FRAMES,
+                task(task).path().toString(),
+                way[0],
+                receiver.path().toString(),
+                way[1],
+                way[2],
+                way[3],
+                way[4]);
+    }
+
+    @Test
+    void inTheIngressNetworkOnlyNodesReachATaskAndOnlyOnItsPorts() throws IOException {
+        for (int task : List.of(11, 12, 21)) {
+            attach(task, true, mesh(task));
+        }
+        attach(13, true);
+        hosts.serve(task(11), "web", 80);
+        hosts.serve(task(11), "admin", 81);
+        SocketChannel held = hosts.connect(Hosts.host(2), "127.0.0.1", 8080);
+        assertThat(hosts.fetch(Hosts.host(2), ALIASES + "a00:b", 80)).startsWith("web");
+        assertNoWay(Hosts.host(2), "10.0.0.11", 81);
+        assertNoWay(Hosts.host(1), ALIASES + "a00:b", 81);
+
+        in(
+                task(11).path(),
+                "nft 'add table inet seen; add chain inet seen syns { type filter hook prerouting priority -500; };"
+                        + " add rule inet seen syns tcp flags == syn counter'");
+        for (int task : List.of(12, 13, 21)) {
+            assertNoWay(task(task), "10.0.0.11", 80);
+            assertNoWay(task(task), "10.0.0.5", 80);
+            assertNoWay(task(task), ALIASES + "a00:b", 80);
+        }
+        // What a raw socket can do as well: choose the frame's receiver, the task itself or its node.
+        for (int task : List.of(12, 21)) {
+            for (String mac : List.of("02:42:0a:00:00:0b", "02:42:0a:00:00:02")) {
+                in(
+                        task(task).path(),
+                        "for to in 10.0.0.11 %sa00:b; do ip route replace $to dev eth0; ip neigh replace $to lladdr %s dev eth0; done"
+                                .formatted(ALIASES, mac));
+                assertNoWay(task(task), "10.0.0.11", 80);
+                assertNoWay(task(task), ALIASES + "a00:b", 80);
+            }
+        }
+        for (int task : List.of(12, 13)) {
+            in(
+                    task(task).path(),
+                    "sysctl -qw net.ipv4.conf.all.route_localnet=1; ip route flush table local root 127.0.0.0/8");
+            assertNoWay(task(task), "127.0.0.1", 8080);
+        }
+        assertThat(in(task(11).path(), "nft list table inet seen")).contains("packets 0 ");
+
+        hosts.serve(task(12), "stopping", 80);
+        planes.getFirst().apply(state(1, 81));
+        assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 81)).startsWith("admin");
+        assertNoWay(Hosts.host(2), "10.0.0.11", 80);
+        assertThat(Hosts.ask(held)).startsWith("web");
+        assertThat(hosts.fetch(Hosts.host(2), "10.0.0.12", 80)).startsWith("stopping");
+    }
+
+    @Test
+    void aTaskSendsOnlyUnderItsOwnAddressesAlsoAfterARepairAndAnUpgrade() throws Exception {
+        attach(11, true, mesh(11), app(11));
+        Sandbox.Endpoint gateway = attach(12, true, app(12)).endpoints().getLast();
+        hosts.serve(task(11), "web", 80);
+        hosts.serve(task(11), "admin", 81);
+        assertFiltered(gateway);
+
+        removeFilters();
+        RoutingMeshTest.until(() -> planes.getFirst().examine(false).isEmpty());
+        assertFiltered(gateway);
+
+        planes.getFirst().close();
+        removeFilters();
+        String all = onApp();
+        assertThat(all).isEqualTo("mac ip4 vlan ip6 arp arp-mac ndp ndp-options router " + HONEST);
+        SocketChannel held = hosts.connect(Hosts.host(2), "10.0.0.11", 80);
+        planes.set(0, open(1));
+        planes.getFirst().describe("task11", "web", false);
+        assertThat(planes.getFirst().apply(state(1, 80))).isEmpty();
+        assertFiltered(gateway);
+        assertThat(Hosts.ask(held)).startsWith("web");
+
+        planes.getFirst().describe("task11", "web", true);
+        assertThat(onApp()).isEqualTo(all);
+        assertThat(onIngress()).isEqualTo(HONEST);
+    }
+
+    private void removeFilters() throws IOException {
+        in(task(11).path(), "nft delete table inet panal_ports");
+        in(Hosts.host(1).path(), "nft delete table bridge panal");
+        for (Path overlay : Dataplane.files(Dataplane.Place.overlaysIn(hosts.runDirectory(1)))) {
+            in(overlay, "nft flush ruleset");
+        }
+    }
+
+    private String onApp() {
+        return arriving(11, task(12), "eth1", "eth0", "10.0.1.11", "10.0.1.12", "fd00:1::");
+    }
+
+    private String onIngress() {
+        return arriving(11, Hosts.host(1), "eth0", HostTable.INGRESS, "10.0.0.11", "10.0.0.2", ALIASES);
+    }
+
+    private void assertFiltered(Sandbox.Endpoint gateway) throws IOException {
+        String own = gateway.addressCidr().replaceAll("/.*", "");
+        assertThat(onApp()).isEqualTo(HONEST);
+        assertThat(onIngress()).isEqualTo(HONEST);
+        assertThat(arriving(12, Hosts.host(1), "eth1", HostTable.GATEWAY, own, gateway.gateway(), ALIASES))
+                .isEqualTo(HONEST);
+        assertThat(hosts.fetch(task(12), "fd00:1::a00:10b", 81)).startsWith("admin");
+        assertThat(hosts.fetch(task(12), "fe80::42:aff:fe00:10b%2", 81)).startsWith("admin");
+        assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 80)).startsWith("web");
+        assertNoWay(Hosts.host(2), "10.0.0.11", 81);
+    }
+
+    @Test
+    void aRouteAddsOneInterfaceThatOnlyAnswers() throws IOException {
+        hosts.serve(Hosts.client(), "outside", 80);
+        hosts.serve(Hosts.host(1), "node", 81);
+        for (boolean leadsOut : List.of(true, false)) {
+            String without = seenInside(attach(11, leadsOut, app(11)));
+            assertThat(seenInside(attach(11, leadsOut, routed(11), app(11)))).isEqualTo(without);
+            try (var _ =
+                    task(11).enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress("10.0.1.11", 80)))) {
+                hosts.connect(Hosts.host(1), "10.0.0.11", 80).close();
+                hosts.connect(Hosts.host(2), "10.0.0.11", 80).close();
+            }
+        }
+        assertNoWay(task(11), "10.0.0.2", 81);
+        for (String node : List.of("10.0.0.2", "10.0.2.2")) {
+            in(task(11).path(), "ip route replace default via " + node);
+            assertNoWay(task(11), Hosts.CLIENT, 80);
+        }
+
+        attach(12, true, routed(12));
+        hosts.serve(task(12), "alone", 80);
+        assertThat(hosts.fetch(Hosts.host(2), "10.0.0.12", 80)).isEqualTo("alone 10.0.2.2");
+        assertThat(hosts.fetch(task(12), Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
+    }
+
+    /// Each attach gets another address on the gateway bridge.
+    private static String seenInside(Sandbox sandbox) {
+        String kernel = in(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
+        return sandbox.hosts() + sandbox.resolvConf() + kernel.replaceAll("(inet|src) 172\\S+", "");
+    }
+}
