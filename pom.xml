@@ -48,14 +48,15 @@
         <assertj.version>3.27.7</assertj.version>
         <bouncycastle.version>1.87</bouncycastle.version>
         <errorprone.version>2.52.0</errorprone.version>
-        <grpc.version>1.83.1</grpc.version>
-        <jackson.version>3.2.2</jackson.version>
+        <grpc.version>1.86.0</grpc.version>
+        <jackson.version>3.3.1</jackson.version>
+        <jazzer.version>0.30.0</jazzer.version>
         <jspecify.version>1.0.1</jspecify.version>
         <junit.version>6.1.3</junit.version>
-        <netty.version>4.2.15.Final</netty.version>
+        <netty.version>4.2.22.Final</netty.version>
         <nullaway.version>0.14.3</nullaway.version>
         <palantir.version>2.103.0</palantir.version>
-        <protobuf.version>4.36.2</protobuf.version>
+        <protobuf.version>4.37.1</protobuf.version>
         <ratis.version>3.3.0</ratis.version>
         <slf4j.version>2.0.20</slf4j.version>
     </properties>
@@ -111,7 +112,7 @@
             <dependency>
                 <groupId>org.pcollections</groupId>
                 <artifactId>pcollections</artifactId>
-                <version>4.0.2</version>
+                <version>5.0.0</version>
             </dependency>
             <dependency>
                 <groupId>org.bouncycastle</groupId>
