@@ -11,6 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Connections without a request so far (fresh) and those that have sent one (used) are counted separately. A trusted
 /// client's memory counts only until its first request, and its request in progress is never displaced.
 final class ConnectionLimits {
+    /// Netty frees a closed connection only after it has read all sockets of a round. With more than one, displaced
+    /// connections would keep the memory that the budget has given to others.
+    static final int SOCKETS_PER_ROUND = 1;
+
     private static final int PLAIN_BYTES = 8 << 10;
     /// A record of TLS, and the longest message of a handshake that Java accepts.
     private static final int TLS_BYTES = 64 << 10;
@@ -44,6 +48,7 @@ final class ConnectionLimits {
         private final Map<Use, Long> held = new ConcurrentHashMap<>();
         private Budget.Share place;
         private boolean isBusy;
+        private volatile boolean isDisplaced;
 
         private Entry(Channel channel, int leastBytes) {
             this.channel = channel;
@@ -58,6 +63,11 @@ final class ConnectionLimits {
             held.put(use, wanted);
             bytes.resize(leastBytes
                     + held.values().stream().mapToLong(Long::longValue).sum());
+        }
+
+        /// Whether the connection has lost its share, so that nothing more of it may be parsed.
+        boolean isDisplaced() {
+            return isDisplaced;
         }
 
         /// Registers the beginning of a request.
@@ -94,6 +104,7 @@ final class ConnectionLimits {
 
         /// Closes the socket without TLS's closing message, for which the client might never read.
         private void drop() {
+            isDisplaced = true;
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null) {
                 var _ = first.close();

@@ -1,5 +1,6 @@
 package io.panal.http;
 
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
@@ -24,8 +25,8 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
     /// `EPOLLHUP` of epoll_ctl(2): both directions have ended. The kernel repeats it until the socket is closed.
     private static final EpollIoOps HUNG_UP = EpollIoOps.valueOf(0x10);
 
-    static IoHandlerFactory factory() {
-        IoHandlerFactory plain = EpollIoHandler.newFactory();
+    static IoHandlerFactory factory(int socketsPerRound) {
+        IoHandlerFactory plain = EpollIoHandler.newFactory(socketsPerRound, DefaultSelectStrategyFactory.INSTANCE);
         return executor -> new HalfOpenSockets(plain.newHandler(executor));
     }
 

@@ -164,7 +164,8 @@ public final class HttpServer implements Closeable {
     }
 
     private ServerBootstrap bootstrap(Listener listener) {
-        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory());
+        EventLoopGroup loop =
+                new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory(ConnectionLimits.SOCKETS_PER_ROUND));
         loops.add(loop);
         return new ServerBootstrap()
                 .group(loop)

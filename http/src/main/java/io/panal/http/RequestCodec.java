@@ -52,6 +52,10 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) throws Exception {
+            if (entry.isDisplaced()) {
+                bytes.skipBytes(bytes.readableBytes());
+                return;
+            }
             if (isBetween) {
                 out.add(bytes.readRetainedSlice(bytes.readableBytes()));
                 return;
@@ -75,6 +79,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         }
 
         /// Charges the connection for what was read of a head, a chunk's size or trailers, and for a line that waits.
+        /// So a listener exceeds its budget by what one read of one connection becomes.
         private void charge(ByteBuf bytes, int start) {
             for (int at = start; at < bytes.readerIndex(); at++) {
                 headBytes += "\n&/".indexOf(bytes.getByte(at)) < 0 ? BYTES_PER_BYTE : BYTES_PER_PART;

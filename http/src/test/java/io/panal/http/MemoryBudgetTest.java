@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
@@ -30,15 +34,23 @@ class MemoryBudgetTest {
 
     private static Process server;
     private static InetSocketAddress address;
+    private static int tlsPort;
+    private static int enginePort;
 
-    /// Prints its port, and serves until its input ends.
+    /// Prints its ports, and serves until its input ends.
     static final class Server {
-        static void main() throws IOException {
+        static void main() throws Exception {
             Handler handler = exchange -> exchange.respond(
                     200, "", exchange.path().equals("/read") ? exchange.bodyBytes() : new byte[32 << 10]);
-            try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of())) {
-                IO.println(http.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .getPort());
+            var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            TlsTest.Signed own = TlsTest.signed("server", Optional.empty());
+            try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of());
+                    var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
+                IO.println(http.listenTcp(any).getPort());
+                for (HttpServer each : List.of(http, engine)) {
+                    IO.println(each.listenTls(any, own.keys().getPrivate(), own.certificate())
+                            .getPort());
+                }
                 int _ = System.in.read();
             }
         }
@@ -60,6 +72,8 @@ class MemoryBudgetTest {
                 .start();
         int port = Integer.parseInt(server.inputReader().readLine());
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        tlsPort = Integer.parseInt(server.inputReader().readLine());
+        enginePort = Integer.parseInt(server.inputReader().readLine());
     }
 
     @AfterAll
@@ -97,6 +111,58 @@ class MemoryBudgetTest {
                 socket.close();
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("attacks")
+    void connectionsThatSendAtTheSameTimeDoNotEndTheProcess(String attack) throws Exception {
+        attackAtOnce(SocketFactory.getDefault(), address.getPort(), attack);
+    }
+
+    @Test
+    @Timeout(180)
+    void tinyHeadersAtTheSameTimeByTlsDoNotEndTheProcess() throws Exception {
+        var tls = TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone()).getSocketFactory();
+        attackAtOnce(tls, tlsPort, HEAD + "a:b\r\n".repeat(12_000));
+        attackAtOnce(tls, enginePort, HEAD + "a:b\r\n".repeat(100_000));
+    }
+
+    /// The server is stopped while the attack arrives, so that it finds all connections readable at once.
+    private static void attackAtOnce(SocketFactory sockets, int port, String attack) throws Exception {
+        List<Socket> hostile = new ArrayList<>();
+        try {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                hostile.add(sockets.createSocket(address.getAddress(), port));
+                hostile.getLast().setTcpNoDelay(true);
+                boolean _ = isSent(hostile.getLast(), attack.substring(0, 1));
+            }
+            int buffered = Math.min(attack.length(), 60_000);
+            String rest = attack.substring(buffered);
+            signal("STOP");
+            hostile.forEach(socket -> isSent(socket, attack.substring(1, buffered)));
+            try (var senders = Executors.newVirtualThreadPerTaskExecutor()) {
+                hostile.forEach(socket -> senders.execute(() -> isSent(socket, rest)));
+                signal("CONT");
+            }
+            awaitLosses(hostile);
+
+            try (Socket next =
+                    sockets.createSocket(address.getAddress(), port, InetAddress.ofLiteral("127.0.0.2"), 0)) {
+                next.getOutputStream().write((HEAD + "Connection: close\r\n\r\n").getBytes(US_ASCII));
+                assertThat(next.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.1 200 OK");
+            }
+        } finally {
+            for (Socket socket : hostile) {
+                socket.close();
+            }
+        }
+    }
+
+    private static void signal(String name) throws Exception {
+        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(server.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 
     private static boolean isSent(Socket socket, String text) {

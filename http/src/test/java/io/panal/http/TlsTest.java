@@ -54,7 +54,7 @@ class TlsTest {
     private HttpServer server;
     private InetSocketAddress address;
 
-    private record Signed(X509Certificate certificate, KeyPair keys) {}
+    record Signed(X509Certificate certificate, KeyPair keys) {}
 
     @BeforeEach
     void start() throws Exception {
@@ -81,7 +81,7 @@ class TlsTest {
         server.close();
     }
 
-    private static Signed signed(String name, Optional<Signed> issuer) throws Exception {
+    static Signed signed(String name, Optional<Signed> issuer) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair keys = generator.generateKeyPair();

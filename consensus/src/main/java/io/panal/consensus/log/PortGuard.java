@@ -13,11 +13,16 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Error;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameListener;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Headers;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
-/// TLS on the managers' port, with limits for callers without a certificate: number of connections, time and bytes.
+/// TLS on the managers' port, with limits for callers without a certificate: connections, calls, time and bytes.
 ///
 /// gRPC's own limits are the same for all callers and apply only after the handshake.
 final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
@@ -25,6 +30,8 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final Duration STRANGERS_TIME_MAX = Duration.ofSeconds(20);
     /// Enough for the handshake and one request to join with many engine labels.
     private static final int STRANGERS_BYTES_MAX = 32 << 10;
+    /// A joining node makes one. With compressed headers, 15 bytes open a call that takes kilobytes of memory.
+    private static final int STRANGERS_CALLS_MAX = 8;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
     private final PortClients clients = new PortClients();
@@ -41,10 +48,12 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
         ChannelHandler handshake = tls.newHandler(calls);
+        var watch = new Watch();
+        calls.decoder().frameListener(watch.new Calls(calls.decoder().frameListener()));
         return new ChannelHandlerAdapter() {
             @Override
             public void handlerAdded(ChannelHandlerContext here) {
-                here.pipeline().addFirst(new Watch());
+                here.pipeline().addFirst(watch);
                 here.pipeline().replace(this, null, handshake);
             }
         };
@@ -60,6 +69,33 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
         private Optional<PortClients.Client> client = Optional.empty();
         private boolean isStranger = true;
         private long bytes;
+
+        /// Counts calls before gRPC sees them. After the error, Netty parses nothing more of the connection.
+        private final class Calls extends Http2FrameListenerDecorator {
+            private int count;
+
+            Calls(Http2FrameListener grpc) {
+                super(grpc);
+            }
+
+            @Override
+            public void onHeadersRead(
+                    ChannelHandlerContext here,
+                    int stream,
+                    Http2Headers headers,
+                    int parent,
+                    short weight,
+                    boolean isExclusive,
+                    int padding,
+                    boolean isLast)
+                    throws Http2Exception {
+                if (isStranger && ++count > STRANGERS_CALLS_MAX) {
+                    throw Http2Exception.connectionError(
+                            Http2Error.ENHANCE_YOUR_CALM, "too many calls without a certificate");
+                }
+                super.onHeadersRead(here, stream, headers, parent, weight, isExclusive, padding, isLast);
+            }
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext here) {

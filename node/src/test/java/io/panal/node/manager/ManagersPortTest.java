@@ -195,6 +195,21 @@ class ManagersPortTest {
     }
 
     @Test
+    void aStrangerThatOpensManyCallsLosesItsConnection() throws Exception {
+        try (var calls = new RawCalls(first.address(), Optional.empty())) {
+            RawCalls.Opened oldest = calls.new Opened("panal.Link", "Enroll");
+            for (int i = 0; i < 20; i++) {
+                calls.new Opened("panal.Link", "Enroll").hold(new byte[1]);
+            }
+
+            // gRPC sends what waits only when a request ends.
+            var _ = calls.call("Enroll", new byte[0]);
+            Managers.await("the end of the call", () -> oldest.said().isPresent());
+            assertThat(oldest.said().orElseThrow().why()).contains("too many calls");
+        }
+    }
+
+    @Test
     void compressedRequestsWithoutACertificateAreRefused() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
             Said said = calls.callCompressed("Enroll", new byte[4 << 20]);

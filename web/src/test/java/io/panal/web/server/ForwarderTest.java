@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +72,13 @@ class ForwarderTest {
 
     private static String rest(Socket socket) throws IOException {
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
+    void thousandsOfTinyHeadersAreNotKept() {
+        var head = new ByteArrayInputStream(("a\n".repeat(10_000) + "\n").getBytes(StandardCharsets.US_ASCII));
+
+        assertThatThrownBy(() -> MessageHead.read(head)).hasMessageContaining("256 lines");
     }
 
     @Test
