@@ -19,7 +19,7 @@ command -v apt-get >/dev/null 2>&1 || fail "the image consists of Debian's packa
 . "$tree/setup/host.sh"
 
 # What machines need beside PANAL_NEEDS, and what students expect in them.
-packages='bash-completion ca-certificates curl debianutils diffutils docker-buildx docker-cli docker-compose e2fsprogs git gzip haproxy
+packages='bash-completion ca-certificates curl debianutils diffutils docker-buildx docker-cli docker-compose e2fsprogs git gzip
 iputils-ping jq less mawk nano ncurses-base ncurses-bin netbase openssl tar vim-tiny wget'
 for need in $PANAL_NEEDS; do packages="$packages ${need##*:}"; done
 

@@ -146,7 +146,7 @@ def remove_route(servers):
 
 @check("swarm")
 def routes():
-    """A route installs HAProxy and answers a stranger through ufw, also while the daemon is stopped. Its ports close with it."""
+    """A route answers a stranger through ufw, also while the daemon is stopped. Its ports close with it."""
     create_route()
     for server in SERVERS:
         eventually(lambda: ask_route(server))

@@ -39,6 +39,8 @@ apt-get install -y -q --reinstall ./panal.deb >install.log 2>&1 || fail "$(tail 
 holds 30 docker service ls
 answers || fail "the published port is lost"
 [ "$(programs)" = "$before" ] || fail "containers were restarted"
+[ -x /usr/sbin/haproxy ] || fail "the package does not bring HAProxy"
+! pgrep -x haproxy && ! systemctl is-enabled --quiet haproxy || fail "the distribution's haproxy.service is on"
 
 step "stopped"
 systemctl stop panal
@@ -50,7 +52,10 @@ grep -q '2 containers go on running' install.log || fail "$(cat install.log)"
 answers || fail "a removed package takes its containers along"
 
 step "back again"
+printf 'frontend own\n    bind 127.0.0.1:8099\n' >>/etc/haproxy/haproxy.cfg
+systemctl enable --quiet haproxy
 apt-get install -y -q ./panal.deb >install.log 2>&1
+systemctl is-enabled --quiet haproxy || fail "the administrator's own HAProxy was turned off"
 holds 30 runs 2
 [ "$(programs)" = "$before" ] || fail "containers were restarted"
 
