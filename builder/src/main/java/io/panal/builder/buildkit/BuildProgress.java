@@ -84,7 +84,7 @@ final class BuildProgress {
                 .addWarnings(VertexWarning.newBuilder()
                         .setVertex(task.digest())
                         .setLevel(1)
-                        .setShort(ByteString.copyFromUtf8(Printable.line(text))))
+                        .setShort(ByteString.copyFromUtf8(Printable.line(Printable.withoutLogins(text)))))
                 .build());
         task.ends(false);
     }
@@ -98,7 +98,8 @@ final class BuildProgress {
                 .addWarnings(VertexWarning.newBuilder()
                         .setVertex(Digest.of(lines.text()).toString())
                         .setLevel(1)
-                        .setShort(ByteString.copyFromUtf8("%s: %s (line %d)".formatted(rule, text, lines.first())))
+                        .setShort(ByteString.copyFromUtf8(
+                                "%s: %s (line %d)".formatted(rule, Failures.shown(text), lines.first())))
                         .setInfo(SourceInfo.newBuilder()
                                 .setFilename(lines.file())
                                 .setData(ByteString.copyFromUtf8(lines.text()))
@@ -127,7 +128,7 @@ final class BuildProgress {
         private Task(String name) {
             vertex = Vertex.newBuilder()
                     .setDigest(Digest.of(UUID.randomUUID().toString()).toString())
-                    .setName(name)
+                    .setName(Printable.withoutLogins(name))
                     .setStarted(begun)
                     .build();
         }
@@ -176,7 +177,7 @@ final class BuildProgress {
         void fails(String message) {
             ended = true;
             show(vertex.toBuilder()
-                    .setError(Printable.lines(message))
+                    .setError(Failures.shown(message))
                     .setCompleted(now())
                     .build());
         }

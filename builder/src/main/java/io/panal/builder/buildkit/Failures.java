@@ -24,7 +24,16 @@ final class Failures {
     private Failures() {}
 
     /// Lines of a file, counted from one.
-    record Lines(String file, String text, int first, int last) {}
+    record Lines(String file, String text, int first, int last) {
+        Lines {
+            text = Printable.withoutLogins(text);
+        }
+    }
+
+    /// A message as a client may print it.
+    static String shown(String message) {
+        return Printable.lines(Printable.withoutLogins(message));
+    }
 
     /// A failure at these lines of the user's Dockerfile.
     static StatusRuntimeException at(Lines lines, String message) {
@@ -38,7 +47,7 @@ final class Failures {
         range.putObject("end").put("line", lines.last());
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.UNKNOWN.value())
-                .setMessage(Printable.lines(message))
+                .setMessage(shown(message))
                 .addDetails(Any.newBuilder()
                         .setTypeUrl(SOURCE)
                         .setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(source))))
@@ -53,7 +62,7 @@ final class Failures {
             case InterruptedIOException _ -> cancelled();
             case IOException told ->
                 Status.UNKNOWN
-                        .withDescription(Printable.lines(String.valueOf(told.getMessage())))
+                        .withDescription(shown(String.valueOf(told.getMessage())))
                         .asRuntimeException();
             default -> {
                 LOG.log(Level.ERROR, "BuildKit request failed", failure);

@@ -3,6 +3,7 @@ package io.panal.builder.dockerfile;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Printable;
 import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -192,9 +193,13 @@ public record Build(
     ///
     /// @param stage its name; `stage-0` and so on if it has none
     /// @param number of the step in the whole build; the first is 1
-    /// @param text the instruction
+    /// @param text the instruction; the logins of its URLs are hidden
     /// @param place position among the steps of its stage that change files
-    public record Heading(String stage, int number, int total, String text, Place place) {}
+    public record Heading(String stage, int number, int total, String text, Place place) {
+        public Heading {
+            text = Printable.withoutLogins(text);
+        }
+    }
 
     /// @param number the first is 1, which is `FROM`; zero for a step that changes no files
     public record Place(int number, int total) {}

@@ -1,9 +1,10 @@
 package io.panal.builder.dockerfile;
 
+import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.util.List;
 
-/// The reason why a build has failed, for users.
+/// The reason why a build has failed, for users. It hides the logins of URLs.
 public final class BuildException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final String RULE = "-".repeat(20);
@@ -22,7 +23,7 @@ public final class BuildException extends IOException {
     }
 
     public BuildException(String message, int code) {
-        super(message);
+        super(Printable.withoutLogins(message));
         this.code = code;
     }
 
@@ -53,7 +54,7 @@ public final class BuildException extends IOException {
     /// Sets the excerpt of the Dockerfile.
     BuildException in(String dockerfile, String name) {
         if (firstLine > 0 && excerpt.isEmpty()) {
-            List<String> lines = dockerfile.lines().toList();
+            List<String> lines = Printable.withoutLogins(dockerfile).lines().toList();
             StringBuilder shown = new StringBuilder("%s:%d\n%s\n".formatted(name, firstLine, RULE));
             int end = Math.min(lines.size(), lastLine + AROUND);
             for (int i = Math.max(1, firstLine - AROUND); i <= end; i++) {

@@ -53,6 +53,18 @@ class BuildkitTest {
     }
 
     @Test
+    void noLineShowsThePasswordOfAUrl() throws Exception {
+        for (String password : List.of("hunter2", "hunter2/x", "x@hunter2")) {
+            String url = "http://ana:%s@127.0.0.1:1/a.tar".formatted(password);
+            for (var failed : List.of(build("FROM busybox as a\nADD " + url + " /\n"), docker.run("build", url))) {
+                assertThat(failed.out() + failed.err())
+                        .contains("xxxxx@127.0.0.1:1")
+                        .doesNotContain("hunter2");
+            }
+        }
+    }
+
+    @Test
     void aSecondBuildOfADirectoryUsesTheCachedSteps() throws Exception {
         file("pages/index.html", "a page\n");
         file("secret.txt", "not for the image\n");
