@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first part takes about ten minutes; the other two run at the same time, for an hour:
+"""Tests what `./test` has no time for. The first two parts take about ten minutes each; the other two run at the same time, for an hour:
 
+  fuzz     feeds the hand-written parsers with Jazzer
   streams  sends every kind of stream over every route, with the program of this tree
   server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
   faults   applies real faults to a swarm of five machines (bench/chaos.py)
@@ -56,9 +57,9 @@ def parse():
     parser.add_argument("--again", action="store_true", help="runs only the named checks, on the servers that --keep has left")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if unknown := set(options.names) - {"streams", "server", "faults", *checks.ALL}:
+    if unknown := set(options.names) - {"fuzz", "streams", "server", "faults", *checks.ALL}:
         parser.error(f"no such part or check: {', '.join(unknown)}; --help lists them")
-    options.names = options.names or ["streams", "server", "faults"]
+    options.names = options.names or ["fuzz", "streams", "server", "faults"]
     return options
 
 
@@ -108,10 +109,10 @@ def folder_of(image):
     return CACHE / "images" / image.replace(":", "-")
 
 
-def streams():
-    status = start("streams", TREE / "test", "StreamsIT", "-Dpanal.streams=all").wait()
-    expect(status == 0, f"see {LOGS / 'streams.log'}")
-    return (LOGS / "streams.log").read_text().splitlines()[-1]
+def tests(name, *arguments):
+    status = start(name, TREE / "test", *arguments).wait()
+    expect(status == 0, f"see {LOGS / name}.log")
+    return (LOGS / f"{name}.log").read_text().splitlines()[-1]
 
 
 def outside(options):
@@ -125,11 +126,14 @@ def outside(options):
     LOGS.mkdir(parents=True)
     WORK.mkdir()
     results = {}
+    if "fuzz" in options.names:
+        say("fuzzing the parsers")
+        attempt("fuzz", lambda: tests("fuzz", "FuzzTest", "-Dpanal.fuzz.seconds=600"), results)
     if "streams" in options.names:
         say("sending every stream over every route")
-        attempt("streams", streams, results)
-    if set(options.names) == {"streams"}:
-        return results["streams"][0] != "passed"
+        attempt("streams", lambda: tests("streams", "StreamsIT", "-Dpanal.streams=all"), results)
+    if set(options.names) <= {"fuzz", "streams"}:
+        return any(outcome != "passed" for outcome, _ in results.values())
     (WORK / "results.json").write_text(json.dumps(results))
     try:
         prepare_package(options.package)
@@ -182,7 +186,7 @@ def attempt(name, action, results):
 
 
 def selected(options):
-    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"streams", "faults"}
+    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"fuzz", "streams", "faults"}
     for name, check in reversed(checks.ALL.items()):
         if name in wanted and not options.again:
             wanted.update(check.after)

@@ -2,6 +2,7 @@ package io.panal.builder.dockerfile;
 
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.StoredImage;
+import io.panal.images.archive.FileNames;
 import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +131,7 @@ public final class Builder {
             }
             var usual = Globs.Exclusions.of(
                     text(files, ".dockerignore").orElse("").lines().toList());
-            return List.of(FileSet.clean(name), ".dockerignore").stream()
+            return List.of(FileNames.clean(name), ".dockerignore").stream()
                     .filter(usual::leavesOut)
                     .toList();
         }

@@ -176,11 +176,11 @@ record CopiedFiles(List<Source> sources, Manner manner) {
     private void unpack(TarWriter layer, ImagePaths places, TarReader tar) throws IOException {
         String to = places.directory(manner.destination());
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-            String path = FileSet.clean(next.get().name());
+            String path = FileNames.clean(next.get().name());
             if (!path.isEmpty()) {
                 TarEntry placed = next.get().called(places.of(to + "/" + path).substring(1));
                 boolean link = placed.kind() == TarEntry.Kind.HARD_LINK;
-                String target = to + "/" + FileSet.clean(placed.link());
+                String target = to + "/" + FileNames.clean(placed.link());
                 layer.add(link ? placed.linkedTo(places.of(target).substring(1)) : placed, tar.content());
             }
         }

@@ -50,7 +50,7 @@ final class CopySources implements AutoCloseable {
         if (found.isEmpty() && !Globs.isPattern(word)) {
             throw new BuildException(
                     "%s failed: file not found in build context or excluded by .dockerignore: stat %s: file does not exist"
-                            .formatted(instruction.word(), FileSet.clean(word)));
+                            .formatted(instruction.word(), FileNames.clean(word)));
         }
         boolean unpacks =
                 instruction.word().equals("ADD") && !instruction.flag("unpack").equals("false");
@@ -64,12 +64,10 @@ final class CopySources implements AutoCloseable {
         if (instruction.isSet("parents")) {
             // The part before `/./` does not belong to the path that is preserved.
             int pivot = word.indexOf("/./");
-            String before = pivot < 0 ? "" : FileSet.clean(word.substring(0, pivot));
+            String before = pivot < 0 ? "" : FileNames.clean(word.substring(0, pivot));
             return before.isEmpty() ? path : path.substring(Math.min(path.length(), before.length() + 1));
         }
-        return files.isDirectory(real)
-                ? ""
-                : FileNames.text(FileNames.path("/" + path).getFileName());
+        return files.isDirectory(real) ? "" : path.substring(path.lastIndexOf('/') + 1);
     }
 
     /// Adds a here-document.
@@ -106,7 +104,7 @@ final class CopySources implements AutoCloseable {
     private void single(Path file, TarEntry entry, boolean unpacks) throws IOException {
         FileSet files = FileSet.single(file, entry);
         opened.add(files);
-        String name = FileSet.clean(entry.name());
+        String name = FileNames.clean(entry.name());
         sources.add(new CopiedFiles.Source(files, name, name, unpacks));
     }
 

@@ -42,7 +42,8 @@ final class FileSet implements AutoCloseable {
             TarEntry.Owner owner = TarEntry.Owner.ROOT;
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
-                TarEntry entry = next.get().called(clean(next.get().name())).ownedBy(owner);
+                TarEntry entry =
+                        next.get().called(FileNames.clean(next.get().name())).ownedBy(owner);
                 budget.spend(entry.name(), entry.link(), entry.capabilities());
                 set.files.put(entry.name(), new Placed(entry, tar.position()));
             }
@@ -58,7 +59,7 @@ final class FileSet implements AutoCloseable {
     /// @param entry name and attributes of the file
     static FileSet single(Path file, TarEntry entry) throws IOException {
         FileSet set = new FileSet(FileChannel.open(file));
-        set.files.put(clean(entry.name()), new Placed(entry, 0));
+        set.files.put(FileNames.clean(entry.name()), new Placed(entry, 0));
         return set;
     }
 
@@ -69,48 +70,31 @@ final class FileSet implements AutoCloseable {
                         && (each.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.bringsBack()));
     }
 
-    /// Normalises a path: removes outer slashes and dots, and parts that lead above the root. The root is empty.
-    static String clean(String name) {
-        boolean isClean = !name.startsWith("/")
-                && !name.startsWith(".")
-                && !name.endsWith("/")
-                && !name.contains("//")
-                && !name.contains("/.")
-                && name.indexOf(0) < 0;
-        return isClean ? name : text(FileNames.path("/" + name).normalize());
-    }
-
-    private static String text(Path whole) {
-        return FileNames.text(whole).substring(1);
-    }
-
     /// Finds a file by path, and follows links inside the archive.
     Optional<Placed> find(String path) {
-        return resolve(clean(path), 0).map(files::get);
+        return resolve(FileNames.clean(path), 0).map(files::get);
     }
 
     /// The path after links were followed; empty if there is no such file.
     Optional<String> resolve(String path) {
-        return resolve(clean(path), 0);
+        return resolve(FileNames.clean(path), 0);
     }
 
     private Optional<String> resolve(String path, int links) {
         if (links > MOST_LINKS) {
             return Optional.empty();
         }
-        Path whole = FileNames.path("/" + path);
-        Path done = Path.of("/");
-        for (Path part : whole) {
-            Path here = done.resolve(part);
-            Placed placed = files.get(text(here));
+        String found = "";
+        for (String part : path.split("/", -1)) {
+            String here = found.isEmpty() ? part : found + "/" + part;
+            Placed placed = here.isEmpty() ? null : files.get(here);
             if (placed != null && placed.entry().kind() == TarEntry.Kind.SYMBOLIC_LINK) {
-                Path to = done.resolve(FileNames.path(placed.entry().link())).normalize();
-                Path rest = here.relativize(whole);
-                return resolve(text(to.resolve(rest).normalize()), links + 1);
+                String link = placed.entry().link();
+                String to = link.startsWith("/") ? link : found + "/" + link;
+                return resolve(FileNames.clean(to + path.substring(here.length())), links + 1);
             }
-            done = here;
+            found = here;
         }
-        String found = text(done);
         boolean there =
                 found.isEmpty() || files.containsKey(found) || !below(found).isEmpty();
         return there ? Optional.of(found) : Optional.empty();
@@ -138,7 +122,7 @@ final class FileSet implements AutoCloseable {
 
     /// The paths that a pattern matches. A path without wildcards matches itself.
     List<String> matching(String pattern) throws BuildException {
-        String cleaned = clean(pattern);
+        String cleaned = FileNames.clean(pattern);
         if (!Globs.isPattern(cleaned)) {
             return resolve(cleaned).isPresent() ? List.of(cleaned) : List.of();
         }
@@ -151,7 +135,7 @@ final class FileSet implements AutoCloseable {
     /// The content of a file. A hard link has the content of its target.
     InputStream content(Placed placed) throws IOException {
         Placed real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
-                ? Optional.ofNullable(files.get(clean(placed.entry().link())))
+                ? Optional.ofNullable(files.get(FileNames.clean(placed.entry().link())))
                         .orElseThrow(() -> new BuildException("the context contains a hard link to a missing file: "
                                 + FileNames.shown(placed.entry().link())))
                 : placed;
@@ -164,15 +148,16 @@ final class FileSet implements AutoCloseable {
         if (entry.kind() != TarEntry.Kind.HARD_LINK) {
             return entry;
         }
-        String capabilities =
-                files.getOrDefault(clean(entry.link()), placed).entry().capabilities();
+        String capabilities = files.getOrDefault(FileNames.clean(entry.link()), placed)
+                .entry()
+                .capabilities();
         return TarEntry.file(entry.name(), entry.mode(), entry.owner(), entry.modified(), size(placed))
                 .capableOf(capabilities);
     }
 
     /// The size of a file. A hard link has the size of its target.
     long size(Placed placed) {
-        Placed target = files.get(clean(placed.entry().link()));
+        Placed target = files.get(FileNames.clean(placed.entry().link()));
         return placed.entry().kind() == TarEntry.Kind.HARD_LINK && target != null
                 ? target.entry().sizeBytes()
                 : placed.entry().sizeBytes();

@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.core.text.Glob;
+import io.panal.images.archive.FileNames;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +47,7 @@ final class Globs {
                     // A pattern keeps an object for each character.
                     budget.spend(4, 8L * pattern.length());
                     boolean back = pattern.startsWith("!");
-                    String cleaned = FileSet.clean(back ? pattern.substring(1).strip() : pattern);
+                    String cleaned = FileNames.clean(back ? pattern.substring(1).strip() : pattern);
                     rules.add(new Rule(path(cleaned), !back));
                 }
             }

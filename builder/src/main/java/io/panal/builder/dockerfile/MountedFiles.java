@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.containers.store.StoredImage;
+import io.panal.images.archive.FileNames;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,12 +29,12 @@ final class MountedFiles implements AutoCloseable {
     ///
     /// @param shared whether several commands may use the same copy
     synchronized Path ofContext(String path, boolean shared) throws IOException {
-        return unpacked(context, "context\n" + FileSet.clean(path), path, shared, false);
+        return unpacked(context, "context\n" + FileNames.clean(path), path, shared, false);
     }
 
     /// Unpacks a file or directory of an archive.
     synchronized Path ofArchive(Path archive, String path, boolean shared) throws IOException {
-        String key = archive + "\n" + FileSet.clean(path);
+        String key = archive + "\n" + FileNames.clean(path);
         if (shared && known.containsKey(key)) {
             return known.get(key);
         }
@@ -44,7 +45,7 @@ final class MountedFiles implements AutoCloseable {
 
     /// Unpacks a file or directory of an image.
     synchronized Path ofImage(StoredImage image, String path, boolean shared) throws IOException {
-        String key = image.digest() + "\n" + FileSet.clean(path);
+        String key = image.digest() + "\n" + FileNames.clean(path);
         if (shared && known.containsKey(key)) {
             return known.get(key);
         }
@@ -74,7 +75,7 @@ final class MountedFiles implements AutoCloseable {
     private static String fingerprint(FileSet files, String path) throws IOException {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
-                        "failed to compute cache key: \"/%s\": not found".formatted(FileSet.clean(path))));
+                        "failed to compute cache key: \"/%s\": not found".formatted(FileNames.clean(path))));
         var all = new CopiedFiles.Source(files, real, "", false);
         var manner = new CopiedFiles.Manner("/", "", new Permissions(""), Globs.Exclusions.NONE, false);
         return new CopiedFiles(List.of(all), manner).fingerprint();

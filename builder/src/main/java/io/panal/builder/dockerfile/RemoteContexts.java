@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.containers.lifecycle.PlainArchive;
+import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarWriter;
 import java.io.BufferedInputStream;
@@ -69,7 +70,8 @@ public final class RemoteContexts {
             try (OutputStream out = Files.newOutputStream(archive)) {
                 TarWriter tar = new TarWriter(out);
                 tar.add(
-                        TarEntry.file(FileSet.clean(dockerfile), 0600, TarEntry.Owner.ROOT, Instant.EPOCH, text.length),
+                        TarEntry.file(
+                                FileNames.clean(dockerfile), 0600, TarEntry.Owner.ROOT, Instant.EPOCH, text.length),
                         new ByteArrayInputStream(text));
                 tar.finish();
             }

@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarWriter;
 import io.panal.images.outside.Outside;
 import io.panal.images.outside.TlsFailures;
@@ -148,7 +149,7 @@ final class Repositories {
 
     private static void write(Path clone, String directory, Path archive) throws IOException {
         // Only directories inside the repository are accepted, because a link in it may lead anywhere.
-        Path wanted = clone.resolve(FileSet.clean(directory));
+        Path wanted = clone.resolve(FileNames.path(FileNames.clean(directory)));
         if (!Files.isDirectory(wanted) || !wanted.toRealPath().startsWith(clone.toRealPath())) {
             throw new BuildException("the repository has no directory " + directory);
         }

@@ -6,6 +6,7 @@ import io.panal.core.text.Printable;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.manifest.Platform;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +117,10 @@ final class Stage {
         } catch (BuildException failed) {
             step.fails(String.valueOf(failed.getMessage()));
             throw failed.at(instruction.place());
+        } catch (InvalidPathException invalid) {
+            String message = "invalid file name: " + invalid.getReason();
+            step.fails(message);
+            throw new BuildException(message).at(instruction.place());
         } catch (IOException failed) {
             step.fails(String.valueOf(failed.getMessage()));
             throw failed;

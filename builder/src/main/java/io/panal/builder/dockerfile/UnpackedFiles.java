@@ -1,6 +1,7 @@
 package io.panal.builder.dockerfile;
 
 import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class UnpackedFiles {
     static void write(FileSet files, String path, Path target, boolean keepsOwners) throws IOException {
         String real = files.resolve(path)
                 .orElseThrow(() -> new BuildException(
-                        "failed to compute cache key: \"/%s\": not found".formatted(FileSet.clean(path))));
+                        "failed to compute cache key: \"/%s\": not found".formatted(FileNames.clean(path))));
         Optional<FileSet.Placed> itself = files.find(real);
         if (!files.isDirectory(real)) {
             write(files, itself.orElseThrow(), target.toAbsolutePath().toString(), keepsOwners);

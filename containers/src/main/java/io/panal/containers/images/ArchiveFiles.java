@@ -57,11 +57,12 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
                         Optional<ImageLayer> stored = size > Manifest.LARGEST_BYTES
                                 ? Optional.of(holder.layer(reader.content(), size, Optional.empty()))
                                 : Optional.empty();
-                        places.put(plain(entry.name()), new Place(smallBytes, size, "", stored));
+                        places.put(FileNames.clean(entry.name()), new Place(smallBytes, size, "", stored));
                         smallBytes += reader.content().transferTo(small);
                     }
-                    case SYMBOLIC_LINK -> places.put(plain(entry.name()), Place.linkTo(beside(entry)));
-                    case HARD_LINK -> places.put(plain(entry.name()), Place.linkTo(plain(entry.link())));
+                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Place.linkTo(beside(entry)));
+                    case HARD_LINK ->
+                        places.put(FileNames.clean(entry.name()), Place.linkTo(FileNames.clean(entry.link())));
                     case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {
                         // Images contain no other kinds of entries.
                     }
@@ -71,11 +72,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
         return new ArchiveFiles(store, smallFiles, Map.copyOf(places));
     }
 
-    private static String plain(String name) {
-        return FileNames.text(FileNames.path("/" + name).normalize()).substring(1);
-    }
-
-    private static String beside(TarEntry link) {
+    private static String beside(TarEntry link) throws IOException {
         Path folder = FileNames.path("/" + link.name()).getParent();
         return folder == null
                 ? ""
@@ -85,7 +82,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places
 
     /// Follows links.
     Optional<Place> find(String name) {
-        Place place = places.get(plain(name));
+        Place place = places.get(FileNames.clean(name));
         for (int i = 0; place != null && !place.link().isEmpty() && i < MOST_LINKS; i++) {
             place = places.get(place.link());
         }

@@ -154,7 +154,7 @@ public final class FileArchive {
     }
 
     /// The path of an entry, which is always inside the directory.
-    private static Path inside(Path directory, String name) {
+    private static Path inside(Path directory, String name) throws IOException {
         Path root = Path.of("/");
         return directory.resolve(root.relativize(FileNames.path("/" + name).normalize()));
     }

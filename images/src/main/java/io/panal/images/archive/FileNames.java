@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 
 /// File names as text, without losing a byte. For the kernel and for archives a name is a sequence of bytes,
 /// usually UTF-8.
@@ -78,7 +80,17 @@ public final class FileNames {
     }
 
     /// The path of this name. The JDK creates a path from bytes only through `file:` URIs.
-    public static Path path(String text) {
+    ///
+    /// @throws IOException if no file can have this name, as with a zero byte or half of a surrogate pair
+    public static Path path(String text) throws IOException {
+        try {
+            return converted(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException("invalid file name: " + shown(text).replace('\0', '?'), invalid);
+        }
+    }
+
+    private static Path converted(String text) {
         if (!hasEscapes(text)) {
             return Path.of(text);
         }
@@ -88,6 +100,27 @@ public final class FileNames {
         }
         Path path = Path.of(URI.create(uri.toString()));
         return text.startsWith("/") ? path : Path.of("/").relativize(path);
+    }
+
+    /// Normalises a path: removes outer slashes and dots, and parts that lead above the root. The root is empty.
+    public static String clean(String name) {
+        boolean isClean = !name.startsWith("/")
+                && !name.startsWith(".")
+                && !name.endsWith("/")
+                && !name.contains("//")
+                && !name.contains("/.");
+        if (isClean) {
+            return name;
+        }
+        var parts = new ArrayDeque<String>();
+        for (String part : name.split("/", -1)) {
+            if (part.equals("..")) {
+                parts.pollLast();
+            } else if (!part.isEmpty() && !part.equals(".")) {
+                parts.add(part);
+            }
+        }
+        return String.join("/", parts);
     }
 
     /// The name of this path.

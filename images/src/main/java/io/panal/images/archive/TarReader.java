@@ -27,6 +27,10 @@ public final class TarReader {
     /// For all extended headers and long names before one file together.
     private static final int LARGEST_HEADERS_BYTES = 1 << 20;
 
+    /// The last second whose nanoseconds fit into a long, in 2262. Later times become 1970, and so do GNU tar's
+    /// negative ones, which [#number] reads as huge.
+    private static final long LATEST_SECONDS = Long.MAX_VALUE / 1_000_000_000;
+
     private static final Set<String> USED_KEYS =
             Set.of("path", "linkpath", "size", "uid", "gid", "mtime", CAPABILITIES);
 
@@ -199,7 +203,7 @@ public final class TarReader {
             }
             String digits = new String(bytes, at, space - at, ISO_8859_1);
             int length = digits.matches("[0-9]{1,7}") ? Integer.parseInt(digits) : 0;
-            if (length <= space - at || at + length > bytes.length) {
+            if (length < digits.length() + 2 || at + length > bytes.length) {
                 throw new IOException("archive/tar: invalid tar header");
             }
             String[] pair = FileNames.text(Arrays.copyOfRange(bytes, space + 1, at + length - 1))
@@ -264,7 +268,7 @@ public final class TarReader {
     private static Instant modified(Map<String, String> extended, long seconds) {
         String exact = extended.getOrDefault("mtime", "");
         if (exact.isEmpty() || !exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {
-            return Instant.ofEpochSecond(seconds);
+            return Instant.ofEpochSecond(seconds > LATEST_SECONDS ? 0 : seconds);
         }
         BigDecimal nanos = new BigDecimal(exact).movePointRight(9);
         return Instant.ofEpochSecond(0, nanos.longValue());

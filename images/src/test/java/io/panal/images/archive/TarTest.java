@@ -123,6 +123,37 @@ class TarTest {
     }
 
     @Test
+    void aRecordThatEndsWithItsLengthIsRefused() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var tar = new TarWriter(bytes);
+        tar.add(
+                TarEntry.directory("a".repeat(600) + "/", 0755, TarEntry.Owner.ROOT, AT),
+                InputStream.nullInputStream());
+        tar.finish();
+        byte[] archive = bytes.toByteArray();
+        System.arraycopy("2 ".getBytes(UTF_8), 0, archive, TarReader.BLOCK, 2);
+
+        assertThatThrownBy(() -> read(new ByteArrayInputStream(archive))).hasMessageContaining("invalid tar header");
+    }
+
+    @Test
+    void aTimeOutOfRangeBecomes1970(@TempDir Path directory) throws Exception {
+        Files.createFile(directory.resolve("old"));
+        run(directory, "tar", "-cf", "old.tar", "--format=gnu", "--mtime=@-5", "old");
+
+        try (InputStream archive = Files.newInputStream(directory.resolve("old.tar"))) {
+            assertThat(read(archive).getFirst().modified()).isEqualTo(Instant.EPOCH);
+        }
+    }
+
+    @Test
+    void aNameThatNoFileCanHaveIsRefused() {
+        for (String name : List.of("a\0", "\ud800", "\udcff\0")) {
+            assertThatThrownBy(() -> FileNames.path(name)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     void theHeadersBeforeOneFileShareOneLimit() throws IOException {
         var entry = TarEntry.directory("a".repeat(600_000) + "/", 0755, TarEntry.Owner.ROOT, AT);
         var bytes = new ByteArrayOutputStream();

@@ -53,6 +53,20 @@ class BuildTest {
     }
 
     @Test
+    void noLineShowsThePasswordOfAUrl() throws Exception {
+        var failed = build("FROM busybox\nADD http://ana:hunter2@127.0.0.1:1/a.tar /\n");
+
+        assertThat(failed.out() + failed.err()).contains("xxxxx@127.0.0.1:1").doesNotContain("hunter2");
+    }
+
+    @Test
+    void aNameThatNoFileCanHaveIsNoInternalError() throws Exception {
+        for (String line : List.of("WORKDIR a\0", "COPY a\0 /", "COPY [\"Dockerfile\", \"\\ud800\"]")) {
+            assertThat(build("FROM busybox\n" + line).err()).contains("Dockerfile:2");
+        }
+    }
+
+    @Test
     void aBuildsLimitsApplyToItsCommands() throws Exception {
         String asks = "FROM busybox\nRUN grep Cpus_allowed_list /proc/self/status && cat /etc/hosts && ulimit -n\n";
 

@@ -1,0 +1,208 @@
+package io.panal.tidy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.Projects;
+import io.panal.compose.reading.Request;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.containers.store.Accounts;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.Filters;
+import io.panal.core.api.HostRequests;
+import io.panal.core.api.Query;
+import io.panal.core.manager.allocator.Ipv6Subnet;
+import io.panal.core.manager.allocator.Subnet;
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.schedule.Cron;
+import io.panal.core.template.GoTemplate;
+import io.panal.core.template.Row;
+import io.panal.core.template.TemplateFailure;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Glob;
+import io.panal.core.text.IgnoreFile;
+import io.panal.core.text.ShellWords;
+import io.panal.core.text.Sizes;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarReader;
+import io.panal.images.manifest.Manifest;
+import io.panal.images.outside.AddressRanges;
+import io.panal.images.reference.Reference;
+import io.panal.network.names.DnsMessage;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/// The hand-written parsers of outside input. Each may throw checked exceptions, and those that its line names.
+public final class FuzzTargets {
+    private static final String DOCKERFILE = """
+            # escape=\\
+            FROM --platform=linux/amd64 a AS b
+            RUN --mount=type=cache,target=/c <<-E
+            x
+            E
+            COPY --chmod=644 ["a", "b"]
+            """;
+    private static final String COMPOSE = """
+            services:
+              a: &a
+                image: ${A:-b}
+                command: a 'b c'
+                ports: ["[::1]:80-81:80-81/udp"]
+                volumes: [./a:/b:ro]
+                mem_limit: 1.5g
+                stop_grace_period: 1m3s
+              b: {<<: *a, extends: a}
+            """;
+
+    static final List<Target> ALL = List.of(
+            target(tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'), FuzzTargets::tar),
+            target("a/../\377", in -> FileNames.text(FileNames.path(FileNames.text(in.bytes())))),
+            target("/a/../b/.", in -> FileNames.clean(in.text())),
+            target(DOCKERFILE, in -> call("builder.dockerfile.Dockerfile#read", in.text())),
+            target("\"${A:-b}\" ${A%%a*} ${A//a/b} '$A'", FuzzTargets::words),
+            target("linux/arm/v7", in -> call("builder.dockerfile.BuildPlatform#parse", in.text())),
+            target("git@a:b.git#c:d", in -> call("builder.dockerfile.Repositories#address", in.text())),
+            target("# a\n!b/../c", in -> IgnoreFile.patterns(in.text())),
+            target("**/[^a-c]?\\*", in -> Glob.path(in.text()).covers("a/b/de*")),
+            target(COMPOSE, in -> compose(in.bytes(), new byte[0])),
+            target("export A=\"b\\n${C:-d}\" # e\nF='g'", in -> compose(COMPOSE.getBytes(UTF_8), in.bytes())),
+            target(
+                    "{{if eq .A 1}}{{printf \"%5s\" (index .B 0)}}{{end}}",
+                    FuzzTargets::template, TemplateFailure.class),
+            target("*/5 1-3 * jan,3 mon", in -> Cron.of(in.text(), "UTC").next(Instant.EPOCH), Cron.Malformed.class),
+            target("1d2h3.5s", in -> Durations.parseWithDays(in.text())),
+            target("1.5GiB", in -> Sizes.parse(in.text())),
+            target("a 'b' \"c\\\"\"", in -> ShellWords.split(in.text())),
+            target("node.labels.a != b", in -> Constraint.parse(in.text())),
+            target("10.0.0.0/24", in -> Subnet.parse(in.text())),
+            target("fd00::/64", in -> Ipv6Subnet.parse(in.text())),
+            target("127.0.0.0/8", in -> AddressRanges.contains(in.text(), InetAddress.getLoopbackAddress())),
+            target("a=%20&filters={\"b\":[\"c\"]}", in -> Filters.of(Query.parse(in.text())), ApiRefusal.class),
+            target(
+                    "{\"Cmd\":\"a\",\"HostConfig\":{\"Memory\":1}}",
+                    in -> HostRequests.creation(in.text(), 44),
+                    ApiRefusal.class),
+            target("1700000000.5", in -> call("node.engine.formats.Times#parse", in.text())),
+            target("ctrl-p,q", in -> call("node.engine.containers.DetachKeys#parse", in.text())),
+            target("/a:/b:ro,rshared", in -> call("node.host.MountRules#parse", in.text())),
+            target("[::1]:2377", in -> call("node.swarm.NodeAddresses#split", in.text(), 1)),
+            target("eyJhdXRoIjoiWVRwaSJ9", in -> call("node.images.RegistryAuth#read", in.text())),
+            target("SIGRTMIN+3", in -> call("containers.lifecycle.Signals#parse", in.text())),
+            target("a:x:1:2:a:/:/b\nc:x:3:a", in -> new Accounts(in.text(), in.text()).resolve("a", List.of())),
+            target("a.b:5/c:d@sha256:" + "0".repeat(64), in -> Reference.parse(in.text())),
+            target("{\"schemaVersion\":2,\"manifests\":[]}", in -> Manifest.parse(in.bytes(), "")),
+            target("Bearer realm=\"a\",b=c", in -> call("images.client.LoginChallenge#parse", List.of(in.text()))),
+            target("http://a:b%20@c:1", in -> call("images.outside.ProxyServer#parse", in.text())),
+            target("SWMTKN-1-" + "1".repeat(50) + "-" + "2".repeat(25), in -> JoinToken.parse(in.text())),
+            target("\0\1\1\0\0\1\0\0\0\0\0\0\1a\0\0\1\0\1", FuzzTargets::dns),
+            target("\1".repeat(64), in -> call("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
+            target("\2".repeat(64), in -> call("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
+            target("\1" + "\0".repeat(32), in -> call("consensus.link.Frame#decode", in.bytes())),
+            target("\0".repeat(32), in -> call("node.sharing.SharingProtocol$Question#read", in.stream())),
+            target("\0\1a" + "\0".repeat(80), in -> call("volumes.transfer.Entry#read", in.stream())),
+            target("GET / HTTP/1.1\r\na: b\r\n\r\n", in -> call("web.server.MessageHead#read", in.stream())));
+
+    private FuzzTargets() {}
+
+    /// @param example one character for each byte
+    record Target(String example, Parser parser, List<Class<?>> refusals) {}
+
+    interface Parser {
+        void read(Input input) throws Throwable;
+    }
+
+    record Input(byte[] bytes) {
+        String text() {
+            return new String(bytes, UTF_8);
+        }
+
+        DataInputStream stream() {
+            return new DataInputStream(new ByteArrayInputStream(bytes));
+        }
+    }
+
+    private static Target target(String example, Parser parser, Class<?>... refusals) {
+        return new Target(example, parser, List.of(refusals));
+    }
+
+    /// Jazzer calls this; the first byte chooses the target.
+    public static void fuzzerTestOneInput(byte[] bytes) throws Throwable {
+        if (bytes.length == 0) {
+            return;
+        }
+        Target target = ALL.get(Math.floorMod(bytes[0], ALL.size()));
+        try {
+            target.parser().read(new Input(Arrays.copyOfRange(bytes, 1, bytes.length)));
+        } catch (Exception thrown) {
+            if (thrown instanceof RuntimeException && !target.refusals().contains(thrown.getClass())) {
+                throw thrown;
+            }
+        }
+    }
+
+    /// Calls a static method that is not public.
+    private static void call(String name, Object... arguments) throws Throwable {
+        String[] parts = name.split("#");
+        Method method = Arrays.stream(type(parts[0]).getDeclaredMethods())
+                .filter(each -> each.getName().equals(parts[1]) && each.getParameterCount() == arguments.length)
+                .findFirst()
+                .orElseThrow();
+        ReflectionSupport.invokeMethod(method, null, arguments);
+    }
+
+    private static Class<?> type(String name) {
+        return ReflectionSupport.tryToLoadClass("io.panal." + name).getOrThrow(IllegalStateException::new);
+    }
+
+    private static String tarHeader(String octalSize, char kind) {
+        return "%-124s%-32s%-356s".formatted("a", octalSize, kind).replace(' ', '\0');
+    }
+
+    /// Sets the checksums, which a fuzzer would hardly get past.
+    private static void tar(Input input) throws IOException {
+        byte[] bytes = input.bytes();
+        for (int block = 0; block + 512 <= bytes.length; block += 512) {
+            Arrays.fill(bytes, block + 148, block + 156, (byte) ' ');
+            int sum = 0;
+            for (int at = block; at < block + 512; at++) {
+                sum += bytes[at] & 0xff;
+            }
+            System.arraycopy("%06o".formatted(sum).getBytes(UTF_8), 0, bytes, block + 148, 6);
+        }
+        var reader = new TarReader(input.stream());
+        while (reader.next().isPresent()) {
+            reader.content().readAllBytes();
+        }
+    }
+
+    private static void words(Input input) throws Throwable {
+        Object budget = ReflectionSupport.newInstance(type("builder.dockerfile.TextBudget"));
+        call("builder.dockerfile.WordSplitter#split", input.text(), Map.of("A", "a b"), '\\', budget);
+    }
+
+    private static void compose(byte[] file, byte[] variables) {
+        Projects.read(
+                new Request("/a", List.of("compose.yaml"), List.of(), List.of(), Optional.empty(), new TreeMap<>()),
+                (path, _) -> new FileSource.Found.Content(path.endsWith(".env") ? variables : file));
+    }
+
+    private static void template(Input input) {
+        GoTemplate.bounded(input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))));
+    }
+
+    private static void dns(Input input) {
+        DnsMessage.query(ByteBuffer.wrap(input.bytes()))
+                .ifPresent(query -> query.answer(List.of(InetAddress.getLoopbackAddress()), true));
+    }
+}
