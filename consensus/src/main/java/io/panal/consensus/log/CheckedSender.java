@@ -1,5 +1,7 @@
 package io.panal.consensus.log;
 
+import static java.lang.System.Logger.Level.INFO;
+
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the sender's own thread uses its fields.
 class CheckedSender extends GrpcLogAppender {
+    private static final System.Logger LOG = System.getLogger(CheckedSender.class.getName());
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
     private static final long LOOK_MILLIS = 100;
@@ -34,6 +37,23 @@ class CheckedSender extends GrpcLogAppender {
     CheckedSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         super(leader, state, follower);
         events = ((HostedState) leader.getStateMachine()).events();
+    }
+
+    /// A joining member without a sender would count as complete, so its addition ends at once.
+    @Override
+    public void run() throws IOException {
+        try {
+            super.run();
+        } catch (IOException | RuntimeException failed) {
+            if (isRunning() && getLeaderState().isFollowerBootstrapping(getFollower())) {
+                LOG.log(INFO, () -> "could not send the log to a joining member reason=" + failed);
+                synchronized (getServer()) {
+                    getLeaderState().restart(this);
+                    RatisInternals.matchSenders(getServer());
+                }
+            }
+            throw failed;
+        }
     }
 
     @Override

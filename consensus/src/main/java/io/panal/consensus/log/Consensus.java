@@ -507,11 +507,15 @@ public final class Consensus implements AutoCloseable {
                 .forEach(peer -> dial(peer, anew));
     }
 
+    /// The leader's senders to the nodes that it is adding.
+    Stream<? extends LogAppender> joiners() {
+        return notes.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
+    }
+
     /// Has Ratis 3.3.0 examine a silent node that it is adding. By itself it may never apply its time limit, and
     /// refuses all other changes of members meanwhile.
     void checkJoiners() {
-        notes.senders()
-                .filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()))
+        joiners()
                 .filter(sender -> sender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
                         > RatisSettings.STAGING_SECONDS * 1000L)
                 .forEach(sender -> sender.getLeaderState().onFollowerSuccessAppendEntries(sender.getFollower()));

@@ -223,8 +223,8 @@ final class MemberWatch implements MemberEvents {
             } else if (closed) {
                 broken("the log is closed (" + state + ")");
             } else {
-                if (consensus.isLeader() && !consensus.voters().isSettled()) {
-                    RatisInternals.dropFormerMembers(division);
+                if (consensus.isLeader()) {
+                    RatisInternals.matchSenders(division);
                 }
                 checkLeader();
                 consensus.elections().look();

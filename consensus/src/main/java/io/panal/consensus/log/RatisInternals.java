@@ -1,11 +1,12 @@
 package io.panal.consensus.log;
 
-import java.util.Optional;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
@@ -15,7 +16,8 @@ final class RatisInternals {
 
     private RatisInternals() {}
 
-    /// Stops following the leader on this node, so that Ratis grants pre-votes. The leader's next message undoes it.
+    /// Stops following the leader on this node, so that Ratis grants pre-votes. The leader's next message undoes
+    /// it.
     static void forgetLeader(RaftServer.Division division, String nodeId) {
         synchronized (division) {
             RaftPeerId leader = division.getInfo().getLeaderId();
@@ -49,22 +51,36 @@ final class RatisInternals {
         }
     }
 
-    /// Stops the leader's senders to removed members. A leader that was elected during a removal keeps that sender,
-    /// and so seems to be adding a member for ever (`findings/ratis-goes-on-sending-to-a-removed-member.sh`).
-    static void dropFormerMembers(RaftServer.Division division) {
+    /// Makes the leader's senders and its change of members agree. Otherwise no other change could begin in its
+    /// term.
+    ///
+    /// A leader that was elected during a removal keeps that member's sender
+    /// (`findings/ratis-goes-on-sending-to-a-removed-member.sh`). And a joining member's sender that has failed is
+    /// not replaced, while Ratis goes on waiting for that member; the change then fails, and is tried again.
+    static void matchSenders(RaftServer.Division division) {
         synchronized (division) {
             try {
                 Object role = method(division, "getRole").invoke(division);
                 var leader = (Optional<?>) method(role, "getLeaderState").invoke(role);
-                if (leader.isPresent()
-                        && MemberList.membership(division).isPresent()
-                        && !(boolean) method(leader.get(), "inStagingState").invoke(leader.get())) {
-                    Object members = division.getRaftConf();
-                    method(leader.get(), "updateSenders", members.getClass()).invoke(leader.get(), members);
+                if (leader.isPresent() && MemberList.membership(division).isPresent()) {
+                    matchSenders(division, leader.get());
                 }
             } catch (ReflectiveOperationException changed) {
                 throw new IllegalStateException("this version of Ratis keeps its senders otherwise", changed);
             }
+        }
+    }
+
+    private static void matchSenders(RaftServer.Division division, Object leader) throws ReflectiveOperationException {
+        Field field = leader.getClass().getDeclaredField("stagingState");
+        field.setAccessible(true);
+        Object addition = field.get(leader);
+        if (addition == null) {
+            Object members = division.getRaftConf();
+            method(leader, "updateSenders", members.getClass()).invoke(leader, members);
+        } else if (MemberList.voters(division, 0).isSettled()) {
+            Class<?> progress = Class.forName(leader.getClass().getName() + "$BootStrapProgress");
+            method(addition, "fail", progress).invoke(addition, progress.getEnumConstants()[0]);
         }
     }
 

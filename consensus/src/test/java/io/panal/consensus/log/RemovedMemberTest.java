@@ -1,16 +1,18 @@
 package io.panal.consensus.log;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Cluster.MemberUnderTest;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -97,11 +99,35 @@ class RemovedMemberTest {
         cluster.stop(removed);
         assertThat(a.consensus.removeMember(removed.nodeId)).isNotEqualTo(new ChangeResult.Done());
         removed.restart();
-        Cluster.await("the end of the change", () -> Stream.of(a, b).map(member -> member.consensus.voters())
-                .anyMatch(voters -> voters.isSettled() && voters.members().size() == 3));
+        Cluster.await(
+                "the end of the change",
+                () -> Stream.of(a, b)
+                        .map(member -> member.consensus.voters())
+                        .anyMatch(
+                                voters -> voters.isSettled() && voters.members().size() == 3));
         cluster.write("after");
         Cluster.await("the word of it", () -> removed.events.contains("removed"));
         assertThat(removed.state.all()).containsExactly("before");
+    }
+
+    @Test
+    void anAdditionWhoseSenderIsLostFailsAndCanBeRepeated() throws Exception {
+        MemberUnderTest late = cluster.node("y", NodeRole.MANAGER);
+        late.consensus = Consensus.join(late.settings(), a.consensus.introduction(), late.hosted(), late.securePort());
+        Member member = late.consensus.self();
+        int key = late.consensus.newestKey();
+        cluster.stop(late);
+        var addition = new FutureTask<>(() -> a.consensus.addMember(member, key));
+        Thread.startVirtualThread(addition);
+        Cluster.await("its sender", () -> a.consensus.joiners().findAny().isPresent());
+        cluster.write("meanwhile");
+
+        // Ratis does this when a sender has thrown.
+        a.consensus.joiners().toList().forEach(sender -> sender.getLeaderState().restart(sender));
+        late.restart();
+        var _ = addition.get();
+        assertThat(a.consensus.addMember(member, key)).isEqualTo(new ChangeResult.Done());
+        Cluster.await("the log", () -> late.state.all().contains("meanwhile"));
     }
 
     @Test
