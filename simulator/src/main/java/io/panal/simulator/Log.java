@@ -11,7 +11,6 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -21,7 +20,7 @@ import java.util.function.Consumer;
 /// to the same state.
 abstract class Log {
     private final Invariants invariants = new Invariants();
-    private final List<byte[]> entries = new ArrayList<>();
+    private final List<Committed> entries = new ArrayList<>();
     private final List<Long> digests = new ArrayList<>();
     private View view = View.EMPTY;
 
@@ -67,8 +66,8 @@ abstract class Log {
         return entries.size();
     }
 
-    final byte[] entry(int index) {
-        return entries.get(index);
+    final Batch entry(int index) {
+        return entries.get(index).decoded();
     }
 
     /// @throws InvariantViolation if a manager's state after an entry differs from the others'
@@ -94,13 +93,15 @@ abstract class Log {
         return digest * 31 + after.version();
     }
 
+    /// @param decoded what the managers read from its bytes
+    private record Committed(Batch proposed, Batch decoded) {}
+
     final void commit(Batch changes) {
-        byte[] entry = Codec.BINARY.write(changes);
-        Batch batch = Codec.BINARY.read(entry, Batch.class);
+        Batch batch = Codec.BINARY.read(Codec.BINARY.write(changes), Batch.class);
         View after = view.after(batch);
         invariants.check(view, batch, after);
         digests.add(digest(digests.isEmpty() ? 0 : digests.getLast(), batch, after));
-        entries.add(entry);
+        entries.add(new Committed(changes, batch));
         view = after;
     }
 
@@ -108,7 +109,7 @@ abstract class Log {
     final void commit(int index, Batch changes) {
         if (index == entries.size()) {
             commit(changes);
-        } else if (!Arrays.equals(entries.get(index), Codec.BINARY.write(changes))) {
+        } else if (!entries.get(index).proposed().equals(changes)) {
             throw new InvariantViolation("committed entries stay: entry %d has changed".formatted(index));
         }
     }

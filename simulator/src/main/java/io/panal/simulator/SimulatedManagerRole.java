@@ -91,7 +91,7 @@ final class SimulatedManagerRole {
 
     void applyTo(int length) {
         while (index < length && machine.isUp()) {
-            Batch batch = Codec.BINARY.read(log.entry(index), Batch.class);
+            Batch batch = log.entry(index);
             view = view.after(batch);
             digest = Log.digest(digest, batch, view);
             log.compare(this, index, digest);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,14 @@ public final class Release {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return mayBeNewer(type, new LinkedHashSet<>());
+        }
+    };
+
+    /// The JDK creates them and their accessors anew at each call.
+    private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+            return List.of(type.getRecordComponents());
         }
     };
 
@@ -63,7 +72,7 @@ public final class Release {
                 Stream.concat(
                         Stream.ofNullable(record.getClass().getAnnotation(Since.class))
                                 .map(Since::value),
-                        Arrays.stream(record.getClass().getRecordComponents())
+                        COMPONENTS.get(record.getClass()).stream()
                                 .flatMap(component -> marks(component, valueOf(component, record))));
             default -> Stream.empty();
         };
