@@ -83,10 +83,17 @@ class OrdinaryActionsIT {
                 client("service", "scale", "-d", name + "=0").must();
                 yield client("service", "scale", "-d", name + "=1");
             }
-            case 2 -> deploy(service, List.of(any(List.of("shop_db", "shop_db2")), mount.getLast()));
+            // PostgreSQL itself refuses a volume that it has filled from another path.
+            case 2 ->
+                deploy(service, List.of(mount.getFirst().replace("2", "") + any(List.of("", "2")), mount.getLast()));
             case 3 ->
                 deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", ABOVE) : List.of("shop_flat", DATA));
-            case 4 -> client("service", "rollback", "-d", name);
+            case 4 -> {
+                Ran back = client("service", "rollback", "-d", name);
+                // The last change may have been the one from 0 replicas to 1.
+                client("service", "scale", "-d", name + "=1").must();
+                yield back;
+            }
             case 5 -> {
                 String node = running().text("NodeID");
                 Ran drain = client("node", "update", "--availability", "drain", node);
@@ -100,7 +107,13 @@ class OrdinaryActionsIT {
                 client("service", "scale", "-d", name + "=0").must();
                 for (String machine : ThreeManagers.MACHINES) {
                     place.docker(machine, "container", "prune", "-f").must();
-                    place.docker(machine, "volume", "prune", "-af").must();
+                    // It is asked to delete the volumes that no service mounts any more, and names them.
+                    List<String> deleted = place.docker(machine, "volume", "prune", "-af")
+                            .must()
+                            .lines()
+                            .toList();
+                    assertThat(deleted).doesNotContain(mount.getFirst());
+                    rows.keySet().removeIf(data -> deleted.contains(data.getFirst()));
                 }
                 yield client("service", "scale", "-d", name + "=1");
             }
