@@ -1,21 +1,20 @@
 package io.panal.network.dataplane;
 
-import java.nio.file.Files;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.Proxy;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Tries the data path to other nodes. It connects through the ingress network to a closed port of each, whose
 /// kernel refuses: that proves the tunnel in both directions, and needs neither ICMP nor the other's daemon.
@@ -47,7 +47,8 @@ public final class PeerProbes {
 
     /// Takes some seconds if peers are silent. For one thread.
     public List<Condition> look(Surroundings around) {
-        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) { return around.peers().isEmpty() ? List.of() : lookAtSize(around);
+        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) {
+            return around.peers().isEmpty() ? List.of() : lookAtSize(around);
         }
         Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
         Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
@@ -78,13 +79,17 @@ public final class PeerProbes {
         return found;
     }
 
-    /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between show
-    /// that the size is the reason, and no firewall.
+    /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between
+    /// show that the size is the reason, and no firewall.
     private List<Condition> lookAtSize(Surroundings around) {
         Surroundings.Peer peer = around.peers().get(turn % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
-        if (large > 0 && IntStream.of(large, 0, large, 0, large).allMatch(bytes -> isRefused(around.self(), peer, bytes) == (bytes == 0))) {
-            return List.of(Condition.warning(Kind.PEERS, LOST + peer.hostname(),
+        if (large > 0
+                && IntStream.of(large, 1, large, 1, large)
+                        .allMatch(bytes -> isRefused(around.self(), peer, bytes) == (bytes == 1))) {
+            return List.of(Condition.warning(
+                            Kind.PEERS,
+                            LOST + peer.hostname(),
                             "only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"
                                     .formatted(around.self().address(), peer.address()))
                     .withSubject(peer.id().value()));
@@ -96,7 +101,8 @@ public final class PeerProbes {
     /// @return 0 without the ingress network
     private static int overlayMtu() {
         try {
-            return Integer.parseInt(Files.readString(Path.of("/sys/class/net", HostTable.INGRESS, "mtu")).strip());
+            return Integer.parseInt(Files.readString(Path.of("/sys/class/net", HostTable.INGRESS, "mtu"))
+                    .strip());
         } catch (IOException _) {
             return 0;
         }
