@@ -1,4 +1,5 @@
-// The application behind the routes of HttpsIT. One port speaks HTTP/1.1, WebSocket, and HTTP/2 without TLS, as gRPC does.
+// The application behind the routes of HttpsIT and GuardsTest, and their auth service.
+// One port speaks HTTP/1.1, WebSocket, and HTTP/2 without TLS, as gRPC does.
 // It ends at once on SIGTERM, so only the proxy's drain can save a request that is under way.
 const crypto = require('crypto');
 process.on('SIGTERM', () => process.exit(0));
@@ -28,12 +29,16 @@ const plain = require('http').createServer((request, answer) => {
     if (request.url === '/held') return answer.end(`held ${held.size}`);
     if (request.url.startsWith('/release=')) setTimeout(() => held.forEach((one) => one.end('released')), count);
     if (request.url === '/cut') return answer.write('part', () => request.socket.end());
+    if (request.url === '/text') return answer.writeHead(200, { 'content-type': 'text/html', server: 'web' }).end('text '.repeat(9000));
+    if (request.url === '/auth' && request.headers.cookie === 'user=ana') return answer.writeHead(202, { 'x-user': 'ana' }).end();
+    if (request.url === '/auth') return answer.writeHead(401, { 'set-cookie': ['a=1', 'b=2'] }).end(JSON.stringify(request.headers) + '.'.repeat(request.headers['x-dots'] ?? 50000) + 'sign in');
     if (request.url === '/endless') return answer.write('first line\n');
     request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
 });
 plain.on('upgrade', (request, socket) => {
     const accept = crypto.createHash('sha1').update(request.headers['sec-websocket-key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11').digest('base64');
     socket.write(`HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`);
+    if (request.headers['x-close']) socket.end();
     socket.on('data', (frame) => {
         const text = frame.subarray(6).map((byte, at) => byte ^ frame[2 + (at % 4)]);
         socket.write(Buffer.concat([Buffer.from([frame[0], text.length]), text]));

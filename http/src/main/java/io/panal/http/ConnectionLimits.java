@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Connections without a request so far (fresh) and those that have sent one (used) are counted separately. A trusted
 /// client's memory counts only until its first request, and its request in progress is never displaced.
 final class ConnectionLimits {
-    /// Netty frees a closed connection only after it has read all sockets of a round. With more than one, displaced
-    /// connections would keep the memory that the budget has given to others.
+    /// Netty frees a closed connection only after it has read all sockets of a round. With more than one,
+    /// displaced connections would keep the memory that the budget has given to others.
     static final int SOCKETS_PER_ROUND = 1;
 
     private static final int PLAIN_BYTES = 8 << 10;

@@ -11,9 +11,14 @@ import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.Filters;
 import io.panal.core.api.HostRequests;
 import io.panal.core.api.Query;
-import io.panal.core.manager.allocator.Ipv6Subnet;
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Ipv6Subnet;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.RouteResolver;
 import io.panal.core.schedule.Cron;
 import io.panal.core.template.GoTemplate;
 import io.panal.core.template.Row;
@@ -68,6 +73,18 @@ public final class FuzzTargets {
     static final List<Target> ALL = List.of(
             target(tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'), FuzzTargets::tar),
             target("a/../\377", in -> FileNames.text(FileNames.path(FileNames.text(in.bytes())))),
+            target(
+                    "=a.test/a*:80\n.allow=::1,10.0.0.0/8\n.rate-limit=5/2m\n.auth=a:1/\n.redirect-from=b.test",
+                    in -> routes("io.panal.https", in.text())),
+            target("""
+                    enable=1
+                    http.services.s.loadbalancer.server.port=80
+                    http.routers.r.rule=Host(`a.test`) && (Path(`/a`) || PathPrefix(`/b`))
+                    http.routers.r.middlewares=a,b,c
+                    http.middlewares.a.redirectregex.regex=^https://a.test/(.*)
+                    http.middlewares.a.redirectregex.replacement=https://b.test/${1}
+                    http.middlewares.b.headers.customrequestheaders.x=y
+                    http.middlewares.c.ratelimit.average=5""", in -> routes("traefik.", in.text())),
             target("/a/../b/.", in -> FileNames.clean(in.text())),
             target(DOCKERFILE, in -> call("builder.dockerfile.Dockerfile#read", in.text())),
             target("\"${A:-b}\" ${A%%a*} ${A//a/b} '$A'", FuzzTargets::words),
@@ -204,5 +221,17 @@ public final class FuzzTargets {
     private static void dns(Input input) {
         DnsMessage.query(ByteBuffer.wrap(input.bytes()))
                 .ifPresent(query -> query.answer(List.of(InetAddress.getLoopbackAddress()), true));
+    }
+
+    /// Every manager reads these labels while it applies a change, so nothing may be thrown.
+    private static RouteClaim routes(String prefix, String lines) {
+        Map<String, String> labels = new TreeMap<>();
+        lines.lines()
+                .map(line -> line.split("=", 2))
+                .forEach(pair -> labels.put(prefix + pair[0], pair[pair.length - 1]));
+        ServiceSpec spec = Codec.JSON.bind(
+                Codec.JSON.tree(Map.of("Name", "a", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
+        return RouteResolver.among(List.of(spec), new HttpsSettings(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")))
+                .resolve(spec, List.of());
     }
 }

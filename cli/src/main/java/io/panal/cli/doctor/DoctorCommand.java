@@ -212,8 +212,11 @@ public final class DoctorCommand implements Subcommand.Action {
             }
             for (Finding finding : findings) {
                 String since = finding.listed().has("Since") && !finding.isNote()
-                        ? " (%s, began %s)".formatted(finding.listed().text("Severity"), Text.ago(finding.listed().text("Since"), session.now())
-                                        .toLowerCase(Locale.ROOT))
+                        ? " (%s, began %s)"
+                                .formatted(
+                                        finding.listed().text("Severity"),
+                                        Text.ago(finding.listed().text("Since"), session.now())
+                                                .toLowerCase(Locale.ROOT))
                         : "";
                 session.out()
                         .println("%-6s %s: %s%s"

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// The commands behind `route`.
 public final class RouteCommands {
-    private static final List<String> NAMES = List.of("ca", "logs", "ls", "renew", "settings");
+    private static final List<String> NAMES = List.of("ca", "logs", "ls", "preview", "renew", "settings");
 
     private RouteCommands() {}
 
@@ -26,6 +26,7 @@ public final class RouteCommands {
                     case "ca" -> authority();
                     case "logs" -> logs();
                     case "ls", "list" -> RouteList.command();
+                    case "preview" -> RoutePreview.command();
                     case "renew" -> renew();
                     case "settings" -> RouteSettings.command();
                     default -> null;

@@ -13,10 +13,13 @@ import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +28,20 @@ final class RouteSettings implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal route settings",
             "[OPTIONS]",
-            "Show or change where certificates come from",
+            "Show or change the settings of all routes",
             """
             --accept-terms   Accept the authority's terms, for Let's Encrypt those at letsencrypt.org/repository
             --check-names   Try a name from the leader before ordering its certificate; --check-names=false skips that
+            --client-limit string   Connections, and open requests, of one client on a node; "" for 200 to 500, by its memory
             --directory string   Address of another ACME directory; "" for Let's Encrypt
             --directory-ca string   PEM file with the root of that directory's own certificate; "" for none
+            --dns list   ZONE=SECRET: prove the names of a zone through DNS, also wildcards; ZONE= ends that
+            --eab string   Secret with EAB_KID and EAB_HMAC, for an authority that needs an account; "" for none
             --email string   Contact for a new account at the authority
+            --proxy-protocol   Expect the PROXY protocol from the trusted proxies; --proxy-protocol=false ends that
+            --traefik-entrypoints string   Traefik's public entry points, with commas; "" for web,websecure,http,https
             --traefik-labels   Make routes of Traefik's common labels too; --traefik-labels=false ends that
+            --trusted-proxies list   Networks of the CDN, tunnel or load balancer, with commas; "" for none
             """,
             CommandUsage.Arity.NONE);
 
@@ -66,18 +75,32 @@ final class RouteSettings implements Subcommand.Action {
                 Terms accepted:    %s
                 Email:             %s
                 Check names:       %s
+                External account:  %s
+                DNS zones:         %s
+                Trusted proxies:   %s
+                PROXY protocol:    %s
+                Client limit:      %s
                 Traefik's labels:  %s
+                Its entry points:  %s
                 """.formatted(
                         settings.directory(),
                         word(!settings.directoryCa().isEmpty()),
                         word(settings.areTermsAccepted()),
                         settings.email().isEmpty() ? "none" : settings.email(),
                         word(settings.checksNames()),
-                        word(settings.readsTraefikLabels())));
+                        settings.eabSecret().orElse("none"),
+                        list(settings.dnsSecrets().entrySet()),
+                        list(settings.trustedProxies()),
+                        word(settings.expectsProxyProtocol()),
+                        settings.clientLimit().map(String::valueOf).orElse("by each node's memory"),
+                        word(settings.readsTraefikLabels()),
+                        list(settings.traefikEntryPoints())));
         if (arguments.isOn("traefik-labels")) {
             SwarmRoutes.printAddresses(session, _ -> true);
         }
-        if (isWaiting && Stream.of("directory-ca", "check-names", "email").anyMatch(arguments::has)) {
+        if (isWaiting
+                && Stream.of("directory-ca", "check-names", "email", "dns", "eab")
+                        .anyMatch(arguments::has)) {
             session.out()
                     .println(
                             "After a failure a name waits for its next attempt. `panal route renew HOST` skips that wait.");
@@ -85,7 +108,8 @@ final class RouteSettings implements Subcommand.Action {
         return 0;
     }
 
-    private static Map<String, String> changed(Map<String, String> present, Arguments arguments) throws CommandFailure {
+    /// The swarm's labels with the options among the arguments.
+    static Map<String, String> changed(Map<String, String> present, Arguments arguments) throws CommandFailure {
         Map<String, String> labels = new TreeMap<>(present);
         BiConsumer<String, String> set =
                 (label, value) -> labels.compute(label, (_, _) -> value.isEmpty() ? null : value);
@@ -99,8 +123,31 @@ final class RouteSettings implements Subcommand.Action {
         if (arguments.has("directory-ca")) {
             set.accept(HttpsSettings.DIRECTORY_CA, certificates(arguments.text("directory-ca")));
         }
-        if (arguments.has("email")) {
-            set.accept(HttpsSettings.EMAIL, arguments.text("email"));
+        Map.of(
+                        "email",
+                        HttpsSettings.EMAIL,
+                        "eab",
+                        HttpsSettings.EAB,
+                        "client-limit",
+                        HttpsSettings.CLIENT_LIMIT,
+                        "traefik-entrypoints",
+                        HttpsSettings.TRAEFIK_ENTRY_POINTS,
+                        "trusted-proxies",
+                        HttpsSettings.TRUSTED_PROXIES)
+                .forEach((option, label) -> {
+                    if (arguments.has(option)) {
+                        set.accept(label, String.join(",", arguments.all(option)));
+                    }
+                });
+        for (String zone : arguments.all("dns")) {
+            String[] parts = zone.split("=", 2);
+            if (parts.length < 2) {
+                throw arguments.invalid("dns", zone, "write ZONE=SECRET, or ZONE= to remove it");
+            }
+            set.accept(HttpsSettings.DNS + parts[0].toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""), parts[1]);
+        }
+        if (arguments.has("proxy-protocol")) {
+            set.accept(HttpsSettings.PROXY_PROTOCOL, arguments.isOn("proxy-protocol") ? "true" : "");
         }
         if (arguments.has("accept-terms")) {
             set.accept(
@@ -125,6 +172,10 @@ final class RouteSettings implements Subcommand.Action {
         } catch (IOException unreadable) {
             throw CommandFailure.because("--directory-ca: " + unreadable.getMessage());
         }
+    }
+
+    private static String list(Collection<?> items) {
+        return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     private static String word(boolean isSo) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The secrets that labels name: the repositories of a service's volumes, and the certificate of its routes.
+/// The secrets that labels name: the repositories of a service's volumes, and those of its routes.
 final class LabelledSecrets {
     private LabelledSecrets() {}
 
@@ -48,7 +48,9 @@ final class LabelledSecrets {
     private static List<Reference> references(JsonObject spec) {
         Stream<Reference> repositories = spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .map(mount -> new Reference(mount.tree("VolumeOptions.Labels"), VolumeSettings.REPOSITORY));
-        return Stream.concat(repositories, Stream.of(new Reference(spec.tree("Labels"), Route.CERTIFICATE)))
+        return Stream.concat(
+                        repositories,
+                        Route.SECRET_LABELS.stream().map(label -> new Reference(spec.tree("Labels"), label)))
                 .filter(reference -> reference.labels().map().containsKey(reference.label()))
                 .toList();
     }

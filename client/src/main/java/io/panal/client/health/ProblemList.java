@@ -1,11 +1,11 @@
 package io.panal.client.health;
 
-import java.util.Comparator;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,8 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     public static List<String> concerning(Set<String> services, EngineClient engine) throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))
-                        || List.of("node", "swarm").contains(problem.text("Object.Type"))).sorted(Comparator.comparing(problem -> !services.contains(problem.text("Object.ID"))))
+                        || List.of("node", "swarm").contains(problem.text("Object.Type")))
+                .sorted(Comparator.comparing(problem -> !services.contains(problem.text("Object.ID"))))
                 .toList();
         List<String> lines = new ArrayList<>();
         for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {

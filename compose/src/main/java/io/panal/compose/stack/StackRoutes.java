@@ -28,10 +28,12 @@ final class StackRoutes {
         if (service.part("labels").has(Route.LABEL) && !labels.containsKey(Route.LABEL)) {
             service.refuse("labels", Route.MISPLACED);
         }
-        labels.computeIfPresent(
-                Route.CERTIFICATE,
-                (label, secret) ->
-                        project.secretOfLabel(secret, service.part("deploy").part("labels"), label));
+        for (String label : Route.SECRET_LABELS) {
+            labels.computeIfPresent(
+                    label,
+                    (_, secret) ->
+                            project.secretOfLabel(secret, service.part("deploy").part("labels"), label));
+        }
         addPorts(service, labels);
     }
 

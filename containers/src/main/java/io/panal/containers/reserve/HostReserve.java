@@ -127,8 +127,10 @@ public final class HostReserve {
                 continue;
             }
             if (read(tenant, group -> groups.memory(group).limit()) < CgroupShares.UNLIMITED) {
-                found.add(Condition.note(Kind.MEMORY,
-                                "%s has lost %d of its processes at its own limit of memory".formatted(tenant.name(), count),
+                found.add(Condition.note(
+                                Kind.MEMORY,
+                                "%s has lost %d of its processes at its own limit of memory"
+                                        .formatted(tenant.name(), count),
                                 "raise that limit, or make its program use less")
                         .withSubject(tenant.name()));
             } else {

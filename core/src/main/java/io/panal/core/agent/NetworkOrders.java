@@ -2,6 +2,7 @@ package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.model.Guest;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.PortConfig;
@@ -54,12 +55,25 @@ public record NetworkOrders(
     /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
     /// @param certificates in the order of their hosts
     /// @param closed see [io.panal.core.route.Routes#closed]
-    public record Https(String thumbprint, List<Served> certificates, List<Route> closed) {
-        public static final Https NONE = new Https("", List.of(), List.of());
+    /// @param tokens of the open HTTP-01 challenges
+    /// @param settings see [HttpsSettings#ofProxies]
+    public record Https(
+            String thumbprint,
+            List<Served> certificates,
+            List<Route> closed,
+            List<String> tokens,
+            HttpsSettings settings) {
+        public static final Https NONE = new Https("", List.of(), List.of(), List.of(), HttpsSettings.NONE);
 
         public Https {
             certificates = List.copyOf(certificates);
             closed = List.copyOf(closed);
+            tokens = List.copyOf(tokens);
+            settings = settings == null ? HttpsSettings.NONE : settings;
+        }
+
+        Https withCertificates(List<Served> others) {
+            return new Https(thumbprint, others, closed, tokens, settings);
         }
     }
 
@@ -120,6 +134,7 @@ public record NetworkOrders(
     /// @param backends addresses of the tasks that accept new connections
     /// @param ports published on every node; only in the ingress network
     /// @param routes only in the ingress network
+    /// @param authPorts see [io.panal.core.route.Routes#authPorts]
     /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
     public record Balanced(
             Id<Service> id,
@@ -129,12 +144,14 @@ public record NetworkOrders(
             List<Backend> backends,
             List<PortConfig> ports,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> authPorts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask) {
         public Balanced {
             aliases = List.copyOf(aliases);
             backends = List.copyOf(backends);
             ports = List.copyOf(ports);
             routes = List.copyOf(routes);
+            authPorts = List.copyOf(authPorts);
         }
 
         /// Without routes.
@@ -145,12 +162,12 @@ public record NetworkOrders(
                 String vip,
                 List<Backend> backends,
                 List<PortConfig> ports) {
-            this(id, name, aliases, vip, backends, ports, List.of(), false);
+            this(id, name, aliases, vip, backends, ports, List.of(), List.of(), false);
         }
 
         /// The TCP ports of its tasks to which the nodes' proxies connect.
         public Set<Integer> proxyPorts() {
-            Set<Integer> used = new TreeSet<>();
+            Set<Integer> used = new TreeSet<>(authPorts);
             routes.forEach(route -> used.add(route.port()));
             backends.forEach(backend -> backend.former().forEach(route -> used.add(route.port())));
             return used;
@@ -160,18 +177,20 @@ public record NetworkOrders(
     /// @param name the task's name: web.1.ID
     /// @param others its other names: the container's short id, and its host name
     /// @param former the routes whose port an update changes, as they were; only for a task that it will replace
+    /// @param lacksPorts whether it has started before its service's first published port, and cannot answer there
     public record Backend(
             String name,
             String ip,
             List<String> others,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> former) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> former,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksPorts) {
         public Backend {
             others = others == null ? List.of() : List.copyOf(others);
             former = List.copyOf(former);
         }
 
         public Backend(String name, String ip, List<String> others) {
-            this(name, ip, others, List.of());
+            this(name, ip, others, List.of(), false);
         }
 
         /// Where this task listens for a route of its service.

@@ -170,10 +170,7 @@ public record OrderChanges(
                         network.guests(),
                         lists.known(),
                         lists.nodes(),
-                        new NetworkOrders.Https(
-                                network.https().thumbprint(),
-                                lists.certificates(),
-                                network.https().closed())),
+                        network.https().withCertificates(lists.certificates())),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

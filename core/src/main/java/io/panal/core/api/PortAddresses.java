@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.manager.allocator.Ipv6Subnet;
+import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.PortConfig;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -113,8 +113,9 @@ public record AlertMessage(
                     problem.severity() == Severity.NOTE ? AlertPlan.REPETITION.multipliedBy(2) : Duration.ofHours(4);
             // The severity is a label, so a worse problem is another alert.
             boolean hasEnded = resolved.contains(problem)
-                    || firing.stream().anyMatch(next -> next.id().equals(problem.id()) && next.severity() != problem.severity());
-String word = problem.kind().word();
+                    || firing.stream()
+                            .anyMatch(next -> next.id().equals(problem.id()) && next.severity() != problem.severity());
+            String word = problem.kind().word();
             ObjectNode alert = alerts.addObject()
                     .put(
                             "startsAt",

@@ -1,6 +1,5 @@
 package io.panal.core.health;
 
-import java.util.stream.Stream;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
@@ -13,9 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Decides what one receiver is told, and when. It lasts for one term of a leader; its time must be monotonic.
 public final class AlertPlan {
@@ -38,7 +36,7 @@ public final class AlertPlan {
     private final Map<String, Duration> firstSeen = new TreeMap<>();
     private final Map<String, Duration> lastSeen = new TreeMap<>();
     private final Map<String, Duration> worseSince = new TreeMap<>();
-private Optional<Duration> triedAt = Optional.empty();
+    private Optional<Duration> triedAt = Optional.empty();
     private String error;
     private String delivered;
 
@@ -56,7 +54,8 @@ private Optional<Duration> triedAt = Optional.empty();
                         && !problem.object().id().equals(receiver.secret().id().value()))
                 .toList();
         List<Problem> causes = causes(real);
-        note(real, causes, now); List<Problem> worse = worsened(causes, now);
+        note(real, causes, now);
+        List<Problem> worse = worsened(causes, now);
         if (!error.isEmpty() && !hasPassed(RETRY, now)) {
             return Optional.empty();
         }
@@ -86,7 +85,11 @@ private Optional<Duration> triedAt = Optional.empty();
         return firing.isEmpty() && resolved.isEmpty() && !repeats
                 ? Optional.empty()
                 : Optional.of(new AlertMessage(
-                        firing, resolved.stream().map(problem -> asEnded(problem, problems)).toList(), lasting,
+                        firing,
+                        resolved.stream()
+                                .map(problem -> asEnded(problem, problems))
+                                .toList(),
+                        lasting,
                         real.stream()
                                 .filter(problem -> !problem.follows().isEmpty())
                                 .toList()));
@@ -100,7 +103,9 @@ private Optional<Duration> triedAt = Optional.empty();
                 .toList();
         worseSince.keySet().retainAll(worse.stream().map(Problem::id).toList());
         return worse.stream()
-                .filter(problem -> now.minus(worseSince.computeIfAbsent(problem.id(), _ -> now)).compareTo(QUIET) >= 0)
+                .filter(problem -> now.minus(worseSince.computeIfAbsent(problem.id(), _ -> now))
+                                .compareTo(QUIET)
+                        >= 0)
                 .toList();
     }
 
@@ -116,11 +121,14 @@ private Optional<Duration> triedAt = Optional.empty();
         Map<String, Instant> named = new TreeMap<>();
         all.stream()
                 .filter(problem -> problem.follows().isEmpty())
-                .forEach(problem -> named.merge(problem.object().id(), problem.since(), (one, other) -> one.isAfter(other) ? one : other));
+                .forEach(problem -> named.merge(
+                        problem.object().id(), problem.since(), (one, other) -> one.isAfter(other) ? one : other));
         return all.stream()
                 .filter(problem -> {
                     Instant explained = problem.follows().isEmpty() ? null : named.get(problem.follows());
-                    return explained == null || (problem.kind() == Kind.SERVICES && problem.since().isAfter(explained.plus(AFTERMATH)));
+                    return explained == null
+                            || (problem.kind() == Kind.SERVICES
+                                    && problem.since().isAfter(explained.plus(AFTERMATH)));
                 })
                 .toList();
     }

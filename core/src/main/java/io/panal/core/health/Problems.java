@@ -116,7 +116,7 @@ public final class Problems {
             String cure = "docs/https.md has a cure for each reason"
                     + (route.name().isEmpty() || route.own()
                             ? ""
-                            : "; afterwards `panal route renew %s` skips the wait".formatted(name));
+                            : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
             boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();
             route.trouble(seen.now())
                     .ifPresent(why -> found.add(Problem.of(

@@ -146,10 +146,11 @@ final class ServiceProblems {
                         .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
                         .isPresent();
         boolean awaitsRestart = head.desiredState() == TaskState.READY
-                && last.filter(task -> task.status().state() == TaskState.FAILED).isPresent()
+                && last.filter(task -> task.status().state() == TaskState.FAILED)
+                        .isPresent()
                 && seen.hasLasted(head.meta().createdAt(), RECOVERY)
                 && slot.stream().skip(1).allMatch(Task::isEnded);
-if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory))) {
+        if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory))) {
             return Optional.empty();
         }
         String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
@@ -163,7 +164,10 @@ if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && 
     }
 
     private static Duration ranFor(Task ended) {
-        return ended.pace().runningSince().map(begin -> Duration.between(begin, ended.status().timestamp())).orElse(Duration.ZERO);
+        return ended.pace()
+                .runningSince()
+                .map(begin -> Duration.between(begin, ended.status().timestamp()))
+                .orElse(Duration.ZERO);
     }
 
     /// Tasks that run too long to count as crashes, and all fail in the same way.
@@ -183,7 +187,11 @@ if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && 
                         || since.plus(SLOW_LOOP).isBefore(last.status().timestamp())
                         || seen.hasLasted(head.meta().createdAt(), ranFor(last).multipliedBy(2))
                 ? Optional.empty()
-                : found(service, since, "its tasks end again and again: " + last.status().err(), "`panal service why %s` shows the last output");
+                : found(
+                        service,
+                        since,
+                        "its tasks end again and again: " + last.status().err(),
+                        "`panal service why %s` shows the last output");
     }
 
     private Optional<Problem> waiting(Service service, List<Task> slot) {
@@ -213,7 +221,9 @@ if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && 
         Optional<Node> lost = missed.stream()
                 .filter(_ -> !head.isAssigned())
                 .filter(node -> volumes.isEmpty()
-                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
+                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE)
+                                && fits(service, node)
+                                && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
         return found(
@@ -312,7 +322,8 @@ if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && 
     }
 
     private static boolean isLargeEnough(Service service, Node node) {
-        TaskSpec.Resources has = node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
+        TaskSpec.Resources has =
+                node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
         return service.spec().taskTemplate().resources().flatMap(TaskSpec.ResourceRequirements::reservations).stream()
                 .allMatch(need -> need.memoryBytes() <= has.memoryBytes() && need.nanoCpus() <= has.nanoCpus());
     }

@@ -11,12 +11,15 @@ import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
+import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -60,6 +63,9 @@ final class Changed {
         }
         VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
 
+        if (collector.everyRoute) {
+            after.servicesClaimingRoutes().forEach(service -> collector.routesOf(service, after));
+        }
         return new Dispatcher.Concern(collector.nodes, collector.networks, collector.everyNode);
     }
 
@@ -75,6 +81,7 @@ final class Changed {
         private final Map<Id<Network>, Touched> networks = new LinkedHashMap<>();
 
         private boolean everyNode;
+        private boolean everyRoute;
 
         void add(Stored<?> object, View view) {
             switch (object) {
@@ -105,6 +112,12 @@ final class Changed {
                     if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)) {
                         routesOf(service, view);
                     }
+                    everyRoute |= Routes.isShared(service.spec(), view);
+                    // A router of a higher priority may hide theirs.
+                    RouteLink.COVERS
+                            .namesOf(service.spec())
+                            .flatMap(key -> view.servicesClaiming(key.split("[/?]", 2)[0]).stream())
+                            .forEach(other -> inIngress(other, view));
                     for (Task task : view.tasksOf(service.id())) {
                         add(task, view);
                     }
@@ -114,17 +127,27 @@ final class Changed {
                 // Its settings say whether Traefik's labels give routes.
                 case Cluster _ -> {
                     everyNode = true;
-                    view.servicesClaimingRoutes().forEach(service -> routesOf(service, view));
+                    everyRoute = true;
                 }
                 case Certificate _, Issuer _ -> everyNode = true;
-                // Their content never changes, and none can be deleted while a service uses it.
-                case Secret _, Config _ -> {}
+                // A new secret of a stack may take the place of the one that a label has meant so far.
+                case Secret _ ->
+                    view.servicesClaimingRoutes().stream()
+                            .filter(service -> service.spec().labels().containsKey(Route.USERS))
+                            .forEach(service -> inIngress(service, view));
+                // Its content never changes, and it cannot be deleted while a service uses it.
+                case Config _ -> {}
             }
         }
 
         /// All nodes get the certificates of the hosts that have routes.
         private void routesOf(Service service, View view) {
             everyNode = true;
+            inIngress(service, view);
+            Routes.authServicesNear(service.spec(), view).forEach(auth -> inIngress(auth, view));
+        }
+
+        private void inIngress(Service service, View view) {
             view.ingress().ifPresent(ingress -> in(ingress.id()).services().add(service.id()));
         }
 

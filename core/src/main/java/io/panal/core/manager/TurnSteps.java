@@ -28,6 +28,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
+import io.panal.core.route.Routes;
 import io.panal.core.store.Change;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
@@ -150,6 +151,8 @@ final class TurnSteps {
         switch (object) {
             case Service service -> {
                 agenda.wake(service.id());
+                // An auth service joins the ingress network.
+                Routes.authServicesNear(service.spec(), view).forEach(auth -> agenda.wake(auth.id()));
                 // Another writer of its volumes may be waiting for it.
                 view.mounts()
                         .namesOf(service.id())

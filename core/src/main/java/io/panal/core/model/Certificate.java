@@ -36,12 +36,21 @@ public record Certificate(
     }
 
     /// @param keys PEM of the public and the private key that the certificate will have
-    public record Order(String source, String url, String keys) {
+    /// @param token that nodes answer for HTTP-01; empty if they need not
+    /// @param record for DNS-01; it is stored before it is published, so that any leader can remove it
+    public record Order(String source, String url, String keys, String token, Optional<TxtRecord> record) {
+        /// Nodes always answer this one, so that the leader can try a name.
+        public static final String TEST_TOKEN = "panal-test";
+
         @Override
         public String toString() {
             return url;
         }
     }
+
+    /// @param name after all CNAME records, with a dot at its end
+    /// @param zone as the settings name it
+    public record TxtRecord(String name, String value, String zone) {}
 
     /// @param count failures in a row
     /// @param isCounted whether the authority counts them against its limits

@@ -30,7 +30,8 @@ public record Node(
         Status status,
         Optional<String> managerAddress,
         List<Task.Attachment> attachments,
-        Optional<Membership> observed, Optional<Long> specSince)
+        Optional<Membership> observed,
+        Optional<Long> specSince)
         implements Stored<Node> {
     /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
@@ -59,7 +60,9 @@ public record Node(
                 Optional.empty(),
                 new Status(State.UNKNOWN, "", address),
                 Optional.empty(),
-                List.of(), Optional.empty(), Optional.empty());
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /// Adds what the node reported when it joined.
@@ -68,7 +71,15 @@ public record Node(
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr);
         return new Node(
-                id, meta, wanted, Optional.of(arrival.description()), known, managerAddress, attachments, observed, Optional.empty());
+                id,
+                meta,
+                wanted,
+                Optional.of(arrival.description()),
+                known,
+                managerAddress,
+                attachments,
+                observed,
+                Optional.empty());
     }
 
     public Node respecified(NodeSpec next) {
@@ -78,7 +89,8 @@ public record Node(
     /// Whether an update from this version loses no other. The leader's own notes about the node raise its version
     /// too, and most often while a user changes roles; the stock client does not try again.
     public boolean hadSpecAt(long version) {
-        return version <= meta.version().index() && version >= specSince.orElse(meta.version().index());
+        return version <= meta.version().index()
+                && version >= specSince.orElse(meta.version().index());
     }
 
     public Node inRole(Role role) {
@@ -94,7 +106,8 @@ public record Node(
                 new Status(State.READY, "", address),
                 managerAddress,
                 attachments,
-                observed, specSince);
+                observed,
+                specSince);
     }
 
     public Node heard(State state, String message) {
@@ -106,7 +119,8 @@ public record Node(
                 new Status(state, message, status.addr()),
                 managerAddress,
                 attachments,
-                observed, specSince);
+                observed,
+                specSince);
     }
 
     public Node managingAt(String address) {
@@ -191,7 +205,16 @@ public record Node(
 
     @Override
     public Node stamped(Meta stamp) {
-        return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed, specSince.or(() -> Optional.of(stamp.version().index())));
+        return new Node(
+                id,
+                stamp,
+                spec,
+                description,
+                status,
+                managerAddress,
+                attachments,
+                observed,
+                specSince.or(() -> Optional.of(stamp.version().index())));
     }
 
     public boolean isManager() {

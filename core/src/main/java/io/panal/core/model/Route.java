@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.codec.Since;
 import io.panal.core.text.Printable;
 import java.util.ArrayList;
@@ -9,28 +10,43 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A host name and a path that every node answers by HTTPS, and the port of the service's tasks behind them.
 ///
 /// The constructor accepts only characters that mean nothing in a proxy's configuration, also from a leader's orders.
 ///
 /// @param host in lower case; `*.example.com` stands for one more label
-/// @param path whole segments such as `/api/v1`; empty for all paths that no other route has
+/// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
+///     `/apiary`, and `/api$` covers nothing below it
 @Since("0.2.0")
-public record Route(String host, String path, int port) {
+public record Route(
+        String host,
+        String path,
+        int port,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules) {
     /// The label of a service with its routes: `shop.example.com:8080, example.com/api:9000`.
     public static final String LABEL = "io.panal.https";
 
     /// The label of a service that names a secret with its own certificate and key.
     public static final String CERTIFICATE = LABEL + ".certificate";
 
+    /// The label that names a secret with lines of htpasswd.
+    public static final String USERS = LABEL + ".users";
+
+    public static final List<String> SECRET_LABELS = List.of(CERTIFICATE, USERS);
     /// For a [#LABEL] among the labels of containers.
     public static final String MISPLACED =
             LABEL + " must be a label of the service, under deploy.labels, not of its containers";
 
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+");
+    private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+(/?(?<=.)[*$])?");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
+    private static final int RULES_MAX = 64;
+    /// HAProxy keeps 8 KB of a buffer free for them.
+    private static final int HEADER_CHARACTERS_MAX = 6000;
+    private static final long WEIGHT_MAX = 500_000;
+
     private static final int HOST_CHARACTERS_MAX = 253;
     private static final int PATH_CHARACTERS_MAX = 200;
 
@@ -45,6 +61,40 @@ public record Route(String host, String path, int port) {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException("%d is no port from 1 to 65535".formatted(port));
         }
+        rules = List.copyOf(rules);
+        if (rules.size() > RULES_MAX) {
+            throw new IllegalArgumentException("a route has at most %d guards and headers".formatted(RULES_MAX));
+        }
+        if (rules.stream().mapToInt(RouteRule::headerCharacters).sum() > HEADER_CHARACTERS_MAX) {
+            throw new IllegalArgumentException(
+                    "a route's headers have at most %d characters together".formatted(HEADER_CHARACTERS_MAX));
+        }
+    }
+
+    /// Each route has its own rules in the leader and in every node's orders. Call this before making them.
+    ///
+    /// @param characters of the labels and passwords behind a service's rules, counted once for each route
+    /// @throws IllegalArgumentException with a message for the user
+    public static void requireWeight(long characters) {
+        if (characters > WEIGHT_MAX) {
+            throw new IllegalArgumentException(
+                    "the rules of all its routes have more than %d characters: use fewer routes, or a wildcard"
+                            .formatted(WEIGHT_MAX));
+        }
+    }
+
+    /// For [#requireWeight].
+    public static long weight(Stream<?> texts) {
+        return texts.mapToLong(text -> text.toString().length()).sum();
+    }
+
+    /// Without rules.
+    public Route(String host, String path, int port) {
+        this(host, path, port, List.of());
+    }
+
+    public Route withRules(List<RouteRule> others) {
+        return new Route(host, path, port, others);
     }
 
     /// @throws IllegalArgumentException with a message for the user
@@ -89,13 +139,17 @@ public record Route(String host, String path, int port) {
 
     /// @throws IllegalArgumentException if a name leads to two ports
     static List<Route> distinct(List<Route> routes) {
-        Map<String, Route> byName = new LinkedHashMap<>();
+        Map<String, Route> byKey = new LinkedHashMap<>();
         for (Route route : routes) {
-            if (!byName.computeIfAbsent(route.name(), _ -> route).equals(route)) {
-                throw new IllegalArgumentException("%s leads to two ports".formatted(route.name()));
+            for (String key : route.keys()) {
+                Route first = byKey.computeIfAbsent(key, _ -> route);
+                if (!first.equals(route)) {
+                    throw new IllegalArgumentException(
+                            route.name() + (first.port == route.port ? " is named twice" : " leads to two ports"));
+                }
             }
         }
-        return List.copyOf(byName.values());
+        return byKey.values().stream().distinct().toList();
     }
 
     static String quoted(String text) {
@@ -105,6 +159,49 @@ public record Route(String host, String path, int port) {
     /// Host and path, which belong to one service.
     public String name() {
         return host + path;
+    }
+
+    /// The path without `*` or `$`.
+    public String plainPath() {
+        return path.endsWith("*") || path.endsWith("$") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    /// A request belongs to the route with the longest key that begins its `HOST/PATH?`.
+    public List<String> keys() {
+        String start = host + plainPath();
+        if (path.endsWith("*")) {
+            return List.of(start);
+        }
+        return path.endsWith("$") ? List.of(start + "?") : List.of(start + "/", start + "?");
+    }
+
+    /// For people, in the words of the labels, and without values that may be secret.
+    public List<String> ruleNames() {
+        return rules.stream()
+                .map(rule -> switch (rule) {
+                    case RouteRule.Allow _ -> "allow";
+                    case RouteRule.RateLimit _ -> "rate-limit";
+                    case RouteRule.Redirect redirect -> "redirect to " + redirect.host();
+                    case RouteRule.Passwords _ -> "users";
+                    case RouteRule.ForwardAuth _ -> "auth";
+                    case RouteRule.StripPrefix _ -> "strip-prefix";
+                    case RouteRule.RequestHeader _, RouteRule.ResponseHeader _ -> "headers";
+                    case RouteRule.Compress _ -> "compress";
+                })
+                .distinct()
+                .toList();
+    }
+
+    public boolean isGuarded() {
+        return rules.stream().anyMatch(RouteRule::isGuard);
+    }
+
+    /// The entries of a list with commas.
+    static List<String> list(String text) {
+        return Stream.of(text.split(",", -1))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
     }
 
     /// Whether a host is below a domain that no public authority certifies (RFC 6761, and ICANN's `.internal`).

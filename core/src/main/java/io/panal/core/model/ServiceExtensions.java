@@ -39,9 +39,6 @@ public record ServiceExtensions(
     private static final String HOST = PREFIX + "host";
     private static final List<String> SUBJECTS = List.of(DEPENDS_ON, HOOKS, SCHEDULE, HOST);
 
-    /// [RouteClaim] reads these.
-    private static final List<String> OF_ROUTES = List.of(Route.LABEL, Route.CERTIFICATE);
-
     public ServiceExtensions {
         dependsOn = dependsOn.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(dependsOn));
     }
@@ -54,14 +51,15 @@ public record ServiceExtensions(
             return NONE;
         }
         for (String name : labels.keySet()) {
-            if (name.startsWith(PREFIX) && !SUBJECTS.contains(name) && !OF_ROUTES.contains(name)) {
+            if (name.startsWith(PREFIX) && !SUBJECTS.contains(name) && !(name + ".").startsWith(RouteLabels.PREFIX)) {
                 throw new Malformed("label %s is not known: the labels with the prefix %s are %s, %s"
-                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), String.join(", ", OF_ROUTES)));
+                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), Route.LABEL));
             }
         }
-        String problem = labels.containsKey(Route.LABEL) ? RouteClaim.of(labels).problem() : "";
-        if (!problem.isEmpty()) {
-            throw new Malformed("label %s: %s".formatted(Route.LABEL, problem));
+        try {
+            var _ = new RouteLabels(labels).routes();
+        } catch (IllegalArgumentException wrong) {
+            throw new Malformed(String.valueOf(wrong.getMessage()));
         }
         return new ServiceExtensions(
                 read(labels, DEPENDS_ON, Dependencies.class)

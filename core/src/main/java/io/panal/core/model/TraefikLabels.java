@@ -1,125 +1,199 @@
 package io.panal.core.model;
 
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/// Reads the common labels of Traefik 2 and 3: `enable`, a router's `rule`, and a service's port.
+/// Reads the routers and ports in the labels of Traefik 2 and 3.
 ///
-/// Any label that could restrict or change a request makes the whole reading fail: it may be the password.
+/// A label that could restrict or change a request, and is not understood, makes the whole reading fail: it may
+/// be the password.
 final class TraefikLabels {
     static final String ENABLE = "traefik.enable";
     static final String MISPLACED =
             "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
-    /// These choose networks and certificates, which Panal chooses itself.
-    private static final Pattern HARMLESS = Pattern.compile("traefik\\.(enable"
-            + "|(docker|swarm)\\.(network|lbswarm)|http\\.routers\\.[^.]+\\.(tls|tls\\.certresolver))");
+    /// `NAME=VALUE` in lower case. They choose networks and certificates, or repeat a default. Another constraint
+    /// than that of dockerswarm.rocks may choose a Traefik for a private network. Middlewares are read where they
+    /// are used.
+    private static final Pattern HARMLESS = Pattern.compile("""
+            (?xs) traefik \\. (
+                ( enable | (docker|swarm)\\.(network|lbswarm) ) = .*
+              | ( constraint-label | constraint | tags ) = traefik-public
+              | http\\.middlewares\\. .*
+              | http\\.routers\\.[^.]+\\.
+                  ( rule | service | entrypoints | middlewares | rulesyntax | observability\\.\\w+
+                  | tls | tls\\.certresolver | tls\\.domains\\[\\d+]\\.(main|sans) ) = .*
+              | http\\.routers\\.[^.]+\\.priority = -?\\d{1,18}
+              | http\\.services\\.[^.]+\\.loadbalancer\\.
+                  ( server\\.port = \\d{1,5} | server\\.scheme = http | passhostheader = (true|t|1)
+                  | responseforwarding\\.flushinterval = .* )
+            )""");
+    /// Later versions pass over them.
+    private static final Pattern OF_TRAEFIK_1 = Pattern.compile(
+            "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
-    private static final Pattern ROUTER =
-            Pattern.compile("traefik\\.http\\.routers\\.([^.]+)\\.(rule|service|entrypoints)");
+    private static final Pattern ROUTER = Pattern.compile("(?i)traefik\\.http\\.routers\\.([^.]+)\\.(.+)");
     private static final Pattern PORT =
             Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.port");
+    private static final List<String> PLAIN_ENTRY_POINTS = List.of("web", "http");
 
-    /// An entry point with another name may be a port that only a private network reaches.
-    private static final List<String> PUBLIC_ENTRIES = List.of("web", "websecure", "http", "https");
+    private static final int ROUTERS_MAX = 100;
 
-    /// Another value may choose a Traefik for a private network. This one is that of dockerswarm.rocks.
-    private static final String PUBLIC_INSTANCE = "traefik.constraint-label=traefik-public";
-
-    private static final String HOST = "Host\\(`[^`]++`(?: *+, *+`[^`]++`)*+\\)";
-    private static final String HOSTS = HOST + "(?: *+\\|\\| *+" + HOST + ")*+";
-
-    /// Without brackets, a prefix would belong only to the last of several hosts.
-    private static final Pattern RULE =
-            Pattern.compile("(%1$s)|(%2$s|\\(%1$s\\))(?: *+&& *+PathPrefix\\(`([^`]++)`\\))?".formatted(HOSTS, HOST));
-
-    private static final Pattern QUOTED = Pattern.compile("`([^`]++)`");
+    private final Map<String, Map<String, String>> routers = new TreeMap<>();
+    private final Map<String, Integer> ports = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private boolean hasGuardOfTraefik1;
 
     private TraefikLabels() {}
 
     static boolean isEnabled(Map<String, String> labels) {
-        return labels.getOrDefault(ENABLE, "").equalsIgnoreCase("true");
+        return Booleans.isTrue(labels.getOrDefault(ENABLE, ""));
     }
 
-    /// @throws IllegalArgumentException with a message for the user
-    static List<Route> routes(Map<String, String> labels) {
-        Map<String, Map<String, String>> routers = new TreeMap<>();
-        Map<String, Integer> ports = new TreeMap<>();
-        labels.forEach((written, value) -> {
-            String name = written.toLowerCase(Locale.ROOT);
-            Matcher router = ROUTER.matcher(name);
-            Matcher port = PORT.matcher(name);
-            if (router.matches() && (!router.group(2).equals("entrypoints") || isPublic(value))) {
-                routers.computeIfAbsent(router.group(1), _ -> new TreeMap<>()).put(router.group(2), value.strip());
-            } else if (port.matches() && value.matches("[0-9]{1,5}")) {
-                ports.put(port.group(1), Integer.valueOf(value));
-            } else if (name.startsWith("traefik.")
-                    && !HARMLESS.matcher(name).matches()
-                    && !(name + "=" + value).equals(PUBLIC_INSTANCE)) {
-                throw new IllegalArgumentException(
-                        "Panal does not understand the label %s, and it may protect the service: keep Traefik, or, if everybody may reach the service, use the label %s"
-                                .formatted(Route.quoted(written + "=" + shown(name, value)), Route.LABEL));
-            }
-        });
-        if (routers.isEmpty()) {
-            throw new IllegalArgumentException("the label traefik.http.routers.NAME.rule is missing");
+    /// A name without the provider that reads labels.
+    static String local(String name) {
+        return name.replaceFirst("@(docker|swarm)$", "");
+    }
+
+    static RouteClaim claim(Map<String, String> labels) {
+        boolean isOff = labels.containsKey(ENABLE)
+                ? Booleans.parse(labels.get(ENABLE)).equals(Optional.of(false))
+                : labels.keySet().stream().noneMatch(name -> name.startsWith("traefik.http.routers."));
+        return isOff ? RouteClaim.NONE : new TraefikLabels().read(labels);
+    }
+
+    private RouteClaim read(Map<String, String> labels) {
+        if (!isEnabled(labels)) {
+            problems.add("the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
         }
-        List<Route> routes = new ArrayList<>();
-        routers.values().forEach(router -> routes.addAll(routes(router.getOrDefault("rule", ""), port(router, ports))));
-        return Route.distinct(routes);
-    }
+        new TreeMap<>(labels).forEach((name, value) -> add(name, value.strip()));
+        boolean hasDashboard = routers.values()
+                .removeIf(router -> router.getOrDefault("service", "").matches("(api|dashboard)@internal"));
 
-    /// The names in the rules that Panal understands, whatever the other labels say.
-    static List<Route> named(Map<String, String> labels) {
-        return new TreeMap<>(labels)
-                .entrySet().stream()
-                        .filter(label -> label.getKey().matches("(?i)traefik\\.http\\.routers\\.[^.]+\\.rule"))
-                        .flatMap(label -> {
-                            try {
-                                return routes(label.getValue().strip(), 1).stream();
-                            } catch (IllegalArgumentException _) {
-                                return Stream.empty();
-                            }
-                        })
-                        .toList();
-    }
-
-    /// Other values may be the hashes of passwords.
-    private static String shown(String name, String value) {
-        return name.endsWith(".entrypoints") || name.endsWith(".constraint-label") ? value : "...";
-    }
-
-    private static boolean isPublic(String entries) {
-        return Stream.of(entries.split(",", -1)).map(String::strip).allMatch(PUBLIC_ENTRIES::contains);
-    }
-
-    private static int port(Map<String, String> router, Map<String, Integer> ports) {
-        String service = router.get("service");
-        Optional<Integer> port = service == null
-                ? ports.values().stream().findFirst().filter(_ -> ports.size() == 1)
-                : Optional.ofNullable(ports.get(service.toLowerCase(Locale.ROOT)));
-        return port.orElseThrow(() -> new IllegalArgumentException(
-                "a router needs exactly one label traefik.http.services.NAME.loadbalancer.server.port"));
-    }
-
-    private static List<Route> routes(String rule, int port) {
-        Matcher parts = RULE.matcher(rule);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "Panal does not understand the rule %s: it knows Host(`...`), several with ||, and && PathPrefix(`...`)"
-                            .formatted(Route.quoted(rule)));
+        if (routers.size() > ROUTERS_MAX) {
+            return new RouteClaim(List.of(), true, "it has more than %d routers".formatted(ROUTERS_MAX), List.of());
         }
-        String path = parts.group(3) == null ? "" : parts.group(3);
-        return QUOTED.matcher(parts.group(parts.group(1) == null ? 2 : 1))
-                .results()
-                .map(host -> Route.written(host.group(1), path, port))
+        dropPlainRouters(hasDashboard);
+        if (routers.isEmpty() && TraefikMiddleware.allOf(labels).isEmpty()) {
+            problems.add(
+                    hasDashboard
+                            ? "this is Traefik's own dashboard"
+                            : "the label traefik.http.routers.NAME.rule is missing");
+        }
+        List<RouteClaim.Router> read = routers.entrySet().stream()
+                .map(each -> router(each.getKey(), each.getValue()))
                 .toList();
+
+        List<Route> routes = List.of();
+        try {
+            routes = Route.distinct(
+                    read.stream().flatMap(router -> router.routes().stream()).toList());
+        } catch (IllegalArgumentException twice) {
+            problems.add(String.valueOf(twice.getMessage()));
+        }
+        var claim = new RouteClaim(routes, true, "", read);
+        return problems.isEmpty() ? claim : claim.refused(problems.getFirst());
+    }
+
+    private void add(String written, String value) {
+        String name = written.toLowerCase(Locale.ROOT);
+        Matcher router = ROUTER.matcher(written);
+        Matcher port = PORT.matcher(name);
+        if (OF_TRAEFIK_1.matcher(name).matches()) {
+            hasGuardOfTraefik1 |= name.contains("frontend.auth") || name.contains("frontend.whitelist");
+        } else if (name.startsWith("traefik.")
+                && (name.contains("=")
+                        || !HARMLESS.matcher(name + "=" + value.toLowerCase(Locale.ROOT))
+                                .matches())) {
+            // Other values may be the hashes of passwords.
+            String shown = name.contains("constraint") || name.contains(".loadbalancer.") ? value : "...";
+            problems.add(
+                    "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
+                            .formatted(Route.quoted(written + "=" + shown), Route.LABEL));
+        } else if (port.matches()) {
+            ports.put(port.group(1), Integer.valueOf(value));
+        } else if (router.matches()) {
+            Map<String, String> options =
+                    routers.computeIfAbsent(router.group(1).toLowerCase(Locale.ROOT), _ -> new TreeMap<>());
+            if (!options.computeIfAbsent(router.group(2).toLowerCase(Locale.ROOT), _ -> value)
+                    .equals(value)) {
+                problems.add("the label %s is there twice".formatted(Route.quoted(name)));
+            }
+        }
+    }
+
+    /// Panal redirects port 80 itself. Beside a router with TLS, one without counts only if it just serves other
+    /// hosts.
+    private void dropPlainRouters(boolean hasDashboard) {
+        Set<String> secured = new TreeSet<>();
+        routers.values().stream().filter(TraefikLabels::hasTls).forEach(router -> secured.addAll(hosts(router)));
+        if (hasDashboard || !secured.isEmpty()) {
+            routers.values()
+                    .removeIf(router -> isPlain(router)
+                            && (router.containsKey("middlewares")
+                                    || hosts(router).stream().anyMatch(secured::contains)));
+        }
+    }
+
+    private static boolean hasTls(Map<String, String> router) {
+        return !PLAIN_ENTRY_POINTS.containsAll(entryPoints(router))
+                || Booleans.isTrue(router.getOrDefault("tls", ""))
+                || router.containsKey("tls.certresolver");
+    }
+
+    /// One without entry points is on all of them, and these may bring TLS.
+    private static boolean isPlain(Map<String, String> router) {
+        return !hasTls(router) && !entryPoints(router).isEmpty();
+    }
+
+    private static List<String> entryPoints(Map<String, String> router) {
+        return Route.list(router.getOrDefault("entrypoints", ""));
+    }
+
+    private static List<String> hosts(Map<String, String> router) {
+        return new TraefikRule(router.getOrDefault("rule", ""), 1)
+                .routes().stream().map(Route::host).toList();
+    }
+
+    private RouteClaim.Router router(String name, Map<String, String> options) {
+        String text = options.getOrDefault("rule", "");
+        var rule = new TraefikRule(text, port(options));
+        if (text.isEmpty()) {
+            problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoted(name)));
+        } else if (!rule.isUnderstood()) {
+            problems.add(
+                    "Panal does not understand the rule %s: it needs Host(`NAME.DOMAIN`), and knows Path, PathPrefix, && and ||"
+                            .formatted(Route.quoted(text)));
+        }
+        long priority = Long.parseLong(options.getOrDefault("priority", "0"));
+        return new RouteClaim.Router(
+                rule.routes(),
+                priority == 0 ? text.length() : priority,
+                entryPoints(options),
+                TraefikMiddleware.names(options.getOrDefault("middlewares", "")),
+                hasGuardOfTraefik1);
+    }
+
+    private int port(Map<String, String> router) {
+        String service = router.get("service");
+        Optional<Integer> port = (service == null
+                        ? ports.values().stream().findFirst().filter(_ -> ports.size() == 1)
+                        : Optional.ofNullable(ports.get(local(service.toLowerCase(Locale.ROOT)))))
+                .filter(number -> number > 0 && number <= 65_535);
+        if (port.isEmpty()) {
+            problems.add("a router needs exactly one label traefik.http.services.%s.loadbalancer.server.port"
+                    .formatted(service == null ? "NAME" : Printable.line(service, 100)));
+        }
+        return port.orElse(1);
     }
 }

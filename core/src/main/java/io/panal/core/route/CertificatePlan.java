@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 ///
 /// @param obtain the hosts that need a new certificate now
 /// @param inquire those whose authority should be asked when to renew
+/// @param abandon those without a route, whose order may have left a record in DNS
 /// @param forget records that nothing needs any more
 /// @param askAgain when the plan changes without a change of the state
 public record CertificatePlan(
-        List<Job> obtain, List<Job> inquire, List<Certificate> forget, Optional<Instant> askAgain) {
+        List<Job> obtain, List<Job> inquire, List<Job> abandon, List<Certificate> forget, Optional<Instant> askAgain) {
     /// Of the certificates of the swarm's own authority.
     public static final Duration LOCAL_VALIDITY = Duration.ofDays(90);
 
@@ -111,13 +112,20 @@ public record CertificatePlan(
                 }
             }
         });
+        List<Job> abandon = new ArrayList<>();
         List<Certificate> forget = new ArrayList<>();
         for (Certificate stored : view.certificates().all()) {
-            if (!hosts.containsKey(stored.host()) && isDue(Optional.of(keptUntil(stored)), now, times)) {
+            Optional<Certificate.Order> inDns =
+                    stored.order().filter(own -> own.record().isPresent());
+            if (!hosts.containsKey(stored.host()) && inDns.isPresent()) {
+                abandon.add(
+                        new Job(stored, new CertificateSource.Acme(inDns.get().source())));
+            } else if (!hosts.containsKey(stored.host()) && isDue(Optional.of(keptUntil(stored)), now, times)) {
                 forget.add(stored);
             }
         }
-        return new CertificatePlan(obtain, inquire, forget, times.stream().min(Comparator.naturalOrder()));
+        return new CertificatePlan(
+                obtain, inquire, abandon, forget, times.stream().min(Comparator.naturalOrder()));
     }
 
     /// @param later receives the time if it is still to come

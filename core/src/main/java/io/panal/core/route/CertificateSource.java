@@ -32,8 +32,10 @@ public sealed interface CertificateSource {
         if (Route.isPrivate(host)) {
             return new Local();
         }
-        if (host.startsWith("*.")) {
-            return new None("a wildcard needs your own certificate: name its secret in the label " + Route.CERTIFICATE);
+        if (host.startsWith("*.") && settings.dnsSecrets().isEmpty()) {
+            return new None(
+                    "a wildcard needs `panal route settings --dns`, or your own certificate: name its secret in the label "
+                            + Route.CERTIFICATE);
         }
         // Home networks and offices use these, which are not in the public DNS.
         if (settings.usesLetsEncrypt() && host.matches(".*\\.(local|localdomain|lan|home|home\\.arpa|corp)")) {

@@ -55,8 +55,8 @@ public record RouteStatus(
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<RouteStatus> all = new ArrayList<>();
         for (Service service : view.servicesClaimingRoutes()) {
-            RouteClaim claim = service.spec().routeClaim().under(view.httpsSettings());
-            if (!claim.problem().isEmpty()) {
+            RouteClaim claim = Routes.served(service.spec(), view);
+            if (!claim.problem().isEmpty() && claim.routes().isEmpty()) {
                 all.add(new RouteStatus("", service.spec().name(), 0, 0, "", Optional.empty(), false, claim.problem()));
             }
             long ready = ready(service, view);
@@ -66,11 +66,29 @@ public record RouteStatus(
                                 .find(new Id<>(route.host()))
                                 .orElseGet(() -> Certificate.wanted(route.host())),
                         Objects.requireNonNull(hosts.get(route.host())));
-                all.add(of(route, service, ready, job));
+                RouteStatus status = of(route, service, ready, job);
+                all.add(closedByAuth(route, claim, view)
+                        .map(status::withProblem)
+                        .orElse(status));
             }
         }
         all.sort(Comparator.comparing(RouteStatus::name).thenComparing(RouteStatus::service));
         return all;
+    }
+
+    private RouteStatus withProblem(String why) {
+        return new RouteStatus(name, service, port, ready, issuer, end, own, why);
+    }
+
+    private static Optional<String> closedByAuth(Route route, RouteClaim claim, View view) {
+        return RouteResolver.authServices(List.of(route))
+                .filter(name -> view.serviceNamed(name)
+                        .filter(auth -> ready(auth, view) > 0 || RoutedTasks.isReplacing(auth, view))
+                        .isEmpty())
+                .findFirst()
+                .map(name -> claim.problem().isEmpty()
+                        ? "clients get 503, because the auth service %s has no ready task".formatted(name)
+                        : claim.problem());
     }
 
     private static long ready(Service service, View view) {

@@ -55,8 +55,9 @@ public final class RoutedTasks {
         List<Route> routes = Routes.of(service.spec(), view);
         return service.previousSpec().stream()
                 .flatMap(spec -> Routes.of(spec, view).stream())
-                .filter(former ->
-                        routes.stream().anyMatch(own -> own.name().equals(former.name()) && !own.equals(former)))
+                .filter(former -> routes.stream()
+                        .anyMatch(own -> own.name().equals(former.name()) && own.port() != former.port()))
+                .map(former -> former.withRules(List.of()))
                 .toList();
     }
 

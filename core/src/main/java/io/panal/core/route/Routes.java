@@ -3,10 +3,15 @@ package io.panal.core.route;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
+import io.panal.core.model.RouteRule;
+import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeSettings;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -14,11 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The routes of services.
 public final class Routes {
     private Routes() {}
 
+    /// The names that a service has reserved. Their rules are incomplete, so no node may get them: see [#served].
+    ///
     /// Empty if the labels ask for none, are not understood, or are Traefik's and the swarm does not read those.
     public static List<Route> of(ServiceSpec spec, View view) {
         RouteClaim claim = spec.routeClaim();
@@ -27,13 +35,85 @@ public final class Routes {
                 : claim.under(view.httpsSettings()).routes();
     }
 
+    /// The routes that nodes serve for a service, or why they serve none.
+    public static RouteClaim served(ServiceSpec spec, View view) {
+        return resolver(view).resolve(spec, users(spec, view));
+    }
+
+    private static RouteResolver resolver(View view) {
+        return new RouteResolver(
+                view.httpsSettings(),
+                (link, name) -> view.servicesLinked(link, name).stream()
+                        .map(Service::spec)
+                        .toList());
+    }
+
+    /// The lines of the secret in [Route#USERS], without comments.
+    public static List<String> users(ServiceSpec spec, View view) {
+        return secret(Route.USERS, spec, view).stream()
+                .flatMap(secret ->
+                        new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8).lines())
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+
+    /// The secret that one of [Route#SECRET_LABELS] names.
+    public static Optional<Secret> secret(String label, ServiceSpec spec, View view) {
+        return Optional.ofNullable(spec.labels().get(label))
+                .flatMap(name -> VolumeSettings.secret(name, spec.labels(), view));
+    }
+
+    /// The ports at which proxies ask a service about the requests of others, in their order.
+    public static List<Integer> authPorts(ServiceSpec spec, View view) {
+        if (view.servicesClaimingRoutes().isEmpty()) {
+            return List.of();
+        }
+        return askers(spec, view)
+                .flatMap(asker ->
+                        RouteClaim.authServices(
+                                        asker.labels(), view.httpsSettings().readsTraefikLabels())
+                                .stream()
+                                .filter(auth -> resolver(view)
+                                        .authService(auth.service(), asker)
+                                        .equals(Optional.of(spec.name()))))
+                .map(RouteRule.ForwardAuth::port)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<ServiceSpec> askers(ServiceSpec spec, View view) {
+        return RouteLink.IS_CALLED
+                .namesOf(spec)
+                .flatMap(name -> view.servicesLinked(RouteLink.ASKS, name).stream())
+                .map(Service::spec);
+    }
+
+    /// The services whose [#authPorts] may change with this one.
+    public static Stream<Service> authServicesNear(ServiceSpec spec, View view) {
+        return Stream.concat(
+                        RouteLink.ASKS.namesOf(spec),
+                        RouteLink.IS_CALLED
+                                .namesOf(spec)
+                                .filter(name -> !view.servicesLinked(RouteLink.ASKS, name)
+                                        .isEmpty()))
+                .flatMap(name -> view.servicesLinked(RouteLink.IS_CALLED, name).stream());
+    }
+
+    /// Whether the routes of other hosts may change with this service.
+    public static boolean isShared(ServiceSpec spec, View view) {
+        return RouteLink.DEFINES.namesOf(spec).findAny().isPresent()
+                || askers(spec, view).findAny().isPresent();
+    }
+
     /// The host names of all routes, each with the source of its certificate.
     public static NavigableMap<String, CertificateSource> hosts(View view) {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
         for (Service service : view.servicesClaimingRoutes()) {
             Optional<String> secret = secretOf(service.spec(), view);
-            for (String host : service.spec().routeClaim().under(settings).hosts()) {
+            for (String host : served(service.spec(), view).hosts()) {
                 if (secret.isPresent()) {
                     hosts.put(host, CertificateSource.ofSecret(secret.get(), view));
                 } else {
@@ -49,16 +129,16 @@ public final class Routes {
     ///
     /// @return their ports mean nothing
     public static List<Route> closed(View view) {
-        HttpsSettings settings = view.httpsSettings();
         List<RouteClaim> claims = view.servicesClaimingRoutes().stream()
-                .map(service -> service.spec().routeClaim().under(settings))
+                .map(service -> served(service.spec(), view))
                 .toList();
         List<Route> open =
                 claims.stream().flatMap(claim -> claim.routes().stream()).toList();
         Set<String> names = open.stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
         Set<String> hosts = open.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
         return claims.stream()
-                .flatMap(claim -> claim.refused().stream())
+                .flatMap(claim -> claim.routers().stream())
+                .flatMap(router -> router.routes().stream())
                 .filter(route -> !names.contains(route.name()))
                 .filter(route -> hosts.contains(route.host())
                         || hosts.contains(route.host().replaceFirst("^[^.]+", "*")))

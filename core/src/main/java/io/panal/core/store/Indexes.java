@@ -10,6 +10,7 @@ import io.panal.core.model.PortConfig.Protocol;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -39,6 +40,8 @@ final class Indexes {
     static final String BY_HOST = "host";
 
     static final String ANY_HOST = "*";
+    /// The names of each [RouteLink].
+    static final String BY_LINK = "link";
     /// The names of the services whose updates restart a service.
     static final String BY_FOLLOWED = "followed";
     static final String BY_FAILURE = "failure";
@@ -91,6 +94,7 @@ final class Indexes {
                         new Index<>(BY_FILE, Indexes::files),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_HOST, Indexes::hosts),
+                        new Index<>(BY_LINK, Indexes::links),
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.REVISION.name(),
@@ -230,6 +234,17 @@ final class Indexes {
                 .flatMap(claim -> Stream.concat(Stream.of(ANY_HOST), claim.hosts().stream()))
                 .distinct()
                 .toList();
+    }
+
+    private static List<String> links(Service service) {
+        return Stream.of(RouteLink.values())
+                .flatMap(link -> link.namesOf(service.spec()).map(name -> link(link, name)))
+                .distinct()
+                .toList();
+    }
+
+    static String link(RouteLink link, String name) {
+        return name + " " + link;
     }
 
     private static List<String> ports(Service service) {

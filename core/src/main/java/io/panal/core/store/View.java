@@ -12,6 +12,7 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Revision;
+import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
@@ -138,6 +139,10 @@ public final class View {
     /// Those among them that name a host, or would after the rollback of their present update.
     public Collection<Service> servicesClaiming(String host) {
         return services().under(Indexes.BY_HOST, host);
+    }
+
+    public Collection<Service> servicesLinked(RouteLink link, String name) {
+        return services().under(Indexes.BY_LINK, Indexes.link(link, name));
     }
 
     public Optional<Volume> volumeNamed(String name) {

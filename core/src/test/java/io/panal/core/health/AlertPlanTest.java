@@ -120,7 +120,10 @@ class AlertPlanTest {
     @Test
     void aLostNodeHidesNoServiceThatFailsLater() {
         during(100, DOWN);
-        Problem late = Problem.of(WAITS.object(), Condition.critical(Kind.SERVICES, "late", "").withSince(DOWN.since().plusSeconds(100)))
+        Problem late = Problem.of(
+                        WAITS.object(),
+                        Condition.critical(Kind.SERVICES, "late", "")
+                                .withSince(DOWN.since().plusSeconds(100)))
                 .following(Optional.of(NODE));
         assertThat(during(40, DOWN, late)).containsExactly("+late");
     }

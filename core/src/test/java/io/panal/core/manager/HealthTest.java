@@ -1,12 +1,12 @@
 package io.panal.core.manager;
 
-import io.panal.core.manager.control.Answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problem;
 import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
@@ -125,8 +125,12 @@ class HealthTest {
     void whatANodeReportsPutsNoUpdateOfItOutOfSequence() {
         Node read = cluster.view.nodes().require(cluster.nodes.lastKey());
         impair(cluster.nodes.lastEntry().getValue());
-        var update = new Command.UpdateNode(read.id(), read.meta().version().index(), read.inRole(Node.Role.MANAGER).spec());
-        assertThat(cluster.askAtOnce(List.of(update, update))).hasExactlyElementsOfTypes(Answer.Done.class, Answer.OutOfSequence.class);
+        var update = new Command.UpdateNode(
+                read.id(),
+                read.meta().version().index(),
+                read.inRole(Node.Role.MANAGER).spec());
+        assertThat(cluster.askAtOnce(List.of(update, update)))
+                .hasExactlyElementsOfTypes(Answer.Done.class, Answer.OutOfSequence.class);
         assertThat(cluster.ask(update)).isInstanceOf(Answer.OutOfSequence.class);
     }
 

@@ -14,6 +14,7 @@ import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.CertificatePlan;
+import io.panal.core.route.RouteStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -206,13 +207,47 @@ class RoutesTest {
         assertThat(closed.get()).isEmpty();
 
         Id<Service> admin = cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
-        assertThat(closed.get()).containsExactly("a.test/admin");
+        assertThat(closed.get()).containsExactly("a.test/admin*");
 
         cluster.ask(new Command.RemoveService(admin));
         assertThat(closed.get()).isEmpty();
         cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
         cluster.ask(new Command.RemoveService(blog));
         assertThat(closed.get()).as("without another service").isEmpty();
+        cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK));
+        assertThat(served()).containsExactly("a.test 1");
+        cluster.create(FakeCluster.replicated("vague", 1, "blog", guarded.replace("PathPrefix", "PathRegexp")));
+        assertThat(served()).as("if nobody knows which paths it protects").isEmpty();
+    }
+
+    @Test
+    void aRouteFollowsTheMiddlewareAndTheAuthServiceThatOthersBring() {
+        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        Supplier<String> told = () -> orders().overlays().getFirst().services().stream()
+                .map(own -> own.name() + own.proxyPorts() + own.backends().size() + own.routes())
+                .toList()
+                .toString();
+        cluster.create(FakeCluster.replicated(
+                "blog",
+                1,
+                "blog",
+                TRAEFIK.replace("\"80\"", "\"80\", \"traefik.http.routers.r.middlewares\": \"sso\"")));
+        Id<Service> login = cluster.create(FakeCluster.replicated("login", 1, "login"));
+        assertThat(served()).isEmpty();
+
+        Id<Service> shared = cluster.create(FakeCluster.replicated("shared", 0, "any", """
+                , "Labels": {"traefik.enable": "true", "traefik.http.middlewares.sso.forwardauth.address": "http://login:4180"}"""));
+        cluster.advance(Duration.ofSeconds(20));
+        assertThat(told.get()).contains("service=login", "login[4180]1");
+        assertThat(RouteStatus.all(cluster.view))
+                .extracting(RouteStatus::problem)
+                .containsExactly("");
+
+        cluster.ask(new Command.RemoveService(login));
+        assertThat(told.get()).contains("ForwardAuth").doesNotContain("service=login");
+        assertThat(RouteStatus.all(cluster.view).getFirst().problem()).contains("the auth service login is not found");
+        cluster.ask(new Command.RemoveService(shared));
+        assertThat(served()).isEmpty();
     }
 
     @Test

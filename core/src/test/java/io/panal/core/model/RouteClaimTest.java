@@ -3,8 +3,14 @@ package io.panal.core.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.core.codec.Codec;
+import io.panal.core.route.RouteResolver;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,35 +71,114 @@ class RouteClaimTest {
                 .hasMessageNotContaining("\n");
     }
 
+    @ParameterizedTest(name = "{0}={1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            alow                          | 10.0.0.0/8        | is not known
+            sticky                        | true              | is not known
+            allow                         | ''                | is no list of networks
+            allow                         | 010.0.0.1         | is no address or network
+            rate-limit                    | 20                | is no rate
+            rate-limit                    | 1/0s              | a rate must be
+            auth                          | https://a.example | must be a service of this swarm
+            auth.headers                  | X-User            | needs the label io.panal.https.auth
+            redirect-from                 | A.test            | would redirect to itself
+            compress                      | yes               | write true or false
+            request-header.Content-Length | 1                 | is no header that a route may change
+            response-header.X             | año               | ASCII
+            """)
+    void aWrongRuleIsRefused(String label, String value, String reason) {
+        assertThatThrownBy(
+                        () -> ServiceExtensions.of(Map.of(Route.LABEL, "a.test:80", Route.LABEL + "." + label, value)))
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void rulesThatWouldWeighOnEveryNodeAreRefusedBeforeTheyAreMade() {
+        Map<String, String> labels = new TreeMap<>();
+        labels.put(
+                Route.LABEL,
+                IntStream.range(0, 1000).mapToObj("a.test/%d:80"::formatted).collect(Collectors.joining(",")));
+        IntStream.range(0, 60).forEach(n -> labels.put(Route.LABEL + ".request-header.H" + n, "0".repeat(4000)));
+        assertThat(RouteClaim.of(labels).problem()).contains("use fewer routes");
+        labels.put(Route.LABEL, "a.test:80");
+        assertThat(RouteClaim.of(labels).problem()).contains("6000 characters");
+    }
+
+    /// @param more labels below `traefik.`, with blanks between them; `r.` is the router, and `m.` the middlewares
+    private static RouteClaim ofTraefik(String rule, String more) {
+        Map<String, String> labels =
+                new TreeMap<>(Map.of("traefik.enable", "true", PORT, "80", "traefik.http.routers.r.rule", rule));
+        for (String label : more.split(" +")) {
+            String[] pair = label.replaceFirst("^[rs]\\.", "http.routers.$0")
+                    .replaceFirst("^m\\.", "http.middlewares.")
+                    .split("=", 2);
+            labels.put("traefik." + pair[0], pair[1]);
+        }
+        ServiceSpec spec = Codec.JSON.bind(
+                Codec.JSON.tree(Map.of("Name", "web", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
+        RouteClaim claim = RouteResolver.among(
+                        List.of(spec), new HttpsSettings(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")))
+                .resolve(spec, List.of());
+        assertThat(claim.problem().isEmpty())
+                .as(claim.problem())
+                .isEqualTo(!claim.routes().isEmpty());
+        assertThat(claim.under(HttpsSettings.NONE)).isEqualTo(RouteClaim.NONE);
+        return claim;
+    }
+
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(delimiter = ';', textBlock = """
-            Host(`a.test`)                                         ; tls.certresolver=le ; a.test:80
-            Host(`a.test`) || Host(`b.test`)                       ; entrypoints=web,websecure ; a.test:80 b.test:80
-            Host(`a.test`,`b.test`) && PathPrefix(`/api`)          ; service=S ; a.test/api:80 b.test/api:80
-            (Host(`a.test`) || Host(`b.test`)) && PathPrefix(`/x`) ; tls=true ; a.test/x:80 b.test/x:80
-            Host(`a.test`) || Host(`b.test`) && PathPrefix(`/x`)   ; tls=true ; ''
-            Host(`a.test`) && ClientIP(`10.0.0.0/8`)               ; tls=true ; ''
-            HostRegexp(`.+`)                                       ; tls=true ; ''
-            Host(`a.test`)                                         ; middlewares=auth ; ''
-            Host(`a.test`)                                         ; Middlewares=auth ; ''
-            Host(`a.test`)                                         ; tls.options=mutual ; ''
-            Host(`a.test`)                                         ; entrypoints=web,vpn ; ''
-            Host(`a.test`)                                         ; service=api@internal ; ''
+            Host(`a.test`)                                         ; r.tls.certresolver=le enable=1 r.priority=1 ; a.test:80
+            Host(`a.test`) || Host(`b.test`)                       ; r.entrypoints=web,websecure ; a.test:80 b.test:80
+            Host(`a.test`,`b.test`) && PathPrefix(`/api`)          ; r.service=S ; a.test/api*:80 b.test/api*:80
+            (Host(`a.test`) || Host(`b.test`)) && PathPrefix(`/x`) ; r.tls=true ; a.test/x*:80 b.test/x*:80
+            Host(`a.test`) || Host(`b.test`) && PathPrefix(`/x`)   ; r.tls=true ; a.test:80 b.test/x*:80
+            (Path(`/`) || PathPrefix("/x/")) && Host(`a.test`)     ; r.tls=true ; a.test/$:80 a.test/x/*:80
+            Host(`a.test`) && ClientIP(`10.0.0.0/8`)               ; r.tls=true ; ''
+            Host(`a.test`) && !PathPrefix(`/x`)                    ; r.tls=true ; ''
+            Host(`a.test`))                                        ; r.tls=true ; ''
+            HostRegexp(`.+`)                                       ; r.tls=true ; ''
+            Host(`a.test`)                                         ; r.middlewares=auth ; ''
+            Host(`a.test`)                                         ; r.Middlewares=auth ; ''
+            Host(`a.test`)                                         ; r.tls.options=mutual ; ''
+            Host(`a.test`)                                         ; r.entrypoints=web,vpn ; ''
+            Host(`a.test`)                                         ; r.service=api@internal ; ''
+            Host(`a.test`)                                         ; enable=yes ; ''
+            Host(`a.test`)                                         ; http.services.s.loadbalancer.passHostHeader=true ; a.test:80
+            Host(`a.test`)                                         ; http.services.s.loadbalancer.passHostHeader=false ; ''
+            Host(`a.test`)                                         ; port=80 frontend.rule=Host:a.test ; a.test:80
+            Host(`a.test`)                                         ; frontend.auth.basic=x r.middlewares=z m.z.compress=true ; ''
+            Host(`a.test`) && Path(`/x`)                           ; r.tls=true s.rule=Host(`a.test`) s.entrypoints=web s.middlewares=up ; a.test/x$:80
+            Host(`a.test`) && Path(`/x`)                           ; s.rule=Host(`a.test`) s.priority=1 ; a.test/x$:80 a.test:80
+            Host(`a.test`) && Path(`/x`)                           ; s.rule=Host(`a.test`) s.priority=99 ; ''
+            Host(`a.test`)                                         ; s.rule=Host(`a.test`) s.middlewares=z m.z.compress=true ; ''
             """)
     void traefiksLabelsGiveAllTheirRoutesOrAReason(String rule, String more, String routes) {
-        String[] other = more.split("=", 2);
-        RouteClaim claim = RouteClaim.of(Map.of(
-                "traefik.enable",
-                "true",
-                PORT,
-                "80",
-                "traefik.http.routers.r.rule",
-                rule,
-                "traefik.http.routers.r." + other[0],
-                other[1]));
+        assertThat(shown(ofTraefik(rule, more))).isEqualTo(routes);
+    }
 
-        assertThat(shown(claim)).isEqualTo(routes);
-        assertThat(claim.problem().isEmpty()).isEqualTo(!routes.isEmpty());
-        assertThat(claim.under(new HttpsSettings(Map.of()))).isEqualTo(RouteClaim.NONE);
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', textBlock = """
+            m.a.redirectScheme.scheme=https                                           ; []
+            m.a.ipWhiteList.sourceRange=10.0.0.0/8                                    ; Allow[networks=[10.0.0.0/8]]
+            m.a.ipAllowList.sourceRange=::1 m.a.ipAllowList.ipStrategy.depth=1        ; --trusted-proxies
+            m.a.rateLimit.average=6 m.a.rateLimit.period=1m                           ; interval=PT10S, burst=1
+            m.a.basicAuth.users=ana:plain                                             ; entry 1 is not USER:HASH
+            m.a.basicAuth.usersFile=/users                                            ; its option "basicauth.usersfile"
+            m.a.forwardAuth.address=http://web:4181                                   ; service=web, port=4181, path=/
+            m.a.headers.stsSeconds=9 m.a.headers.frameDeny=false                      ; [ResponseHeader[name=Strict-Transport-Security, value=max-age=9]]
+            m.a.chain.middlewares=c@docker,b m.b.compress=true m.c.stripPrefix.prefixes=/x ; [StripPrefix[prefixes=[/x]], Compress[]]
+            m.a.chain.middlewares=b@file m.b.compress=true                            ; no service defines the middleware b@file
+            m.a.chain.middlewares=a                                                   ; contains itself
+            m.a.redirectRegex.regex=^https?://www\\.(.+) m.a.redirectRegex.replacement=https://${1} ; host=a.test, status=302
+            m.a.redirectRegex.regex=^(.*)/admin m.a.redirectRegex.replacement=$1      ; only redirects from one host to another
+            """)
+    void aMiddlewareGivesItsRulesOrAReason(String labels, String expected) {
+        RouteClaim claim = ofTraefik("Host(`www.a.test`)", "r.middlewares=a " + labels);
+        assertThat(
+                        claim.routes().isEmpty()
+                                ? claim.problem()
+                                : claim.routes().getFirst().rules().toString())
+                .contains(expected);
     }
 }

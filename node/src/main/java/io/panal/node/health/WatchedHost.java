@@ -1,10 +1,7 @@
 package io.panal.node.health;
 
-import io.panal.containers.plan.ContainerState;
-import io.panal.kernel.time.Deadline;
-import java.util.HashMap;
-import java.util.stream.Stream;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
@@ -13,6 +10,7 @@ import io.panal.core.model.Condition.Kind;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.PeerProbes;
 import io.panal.node.configuration.DaemonOptions;
@@ -22,11 +20,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The parts of this host that are checked, and the checks that none of them has itself.
 public record WatchedHost(DaemonOptions options, Containers containers, Dataplane dataplane, HttpsProxy proxy) {
@@ -37,7 +37,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     /// With less than one part in so many, the next image may fill a disk.
     private static final int PARTS = 20;
     /// A backup pauses a task too, for seconds.
-private static final Duration PAUSE = Duration.ofMinutes(1);
+    private static final Duration PAUSE = Duration.ofMinutes(1);
 
     Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around) {
         var reserve = new HostReserve(
@@ -47,7 +47,9 @@ private static final Duration PAUSE = Duration.ofMinutes(1);
         checks.put(Kind.PROCESSES, reserve::processes);
         HostChecks.Check runtime = containers.runtimeWatch()::look;
         Map<String, Deadline> pauses = new HashMap<>();
-        checks.put(Kind.RUNTIME, () -> Stream.concat(runtime.look().stream(), paused(pauses)).toList());
+        checks.put(
+                Kind.RUNTIME,
+                () -> Stream.concat(runtime.look().stream(), paused(pauses)).toList());
         checks.put(
                 Kind.DISK,
                 () -> disk(
@@ -73,14 +75,20 @@ private static final Duration PAUSE = Duration.ofMinutes(1);
     /// @param known when each pause becomes a problem, by the container's name
     private Stream<Condition> paused(Map<String, Deadline> known) {
         List<String> names = containers.list().stream()
-                .filter(container -> container.isOfTask() && container.state() instanceof ContainerState.Running running && running.paused())
+                .filter(container -> container.isOfTask()
+                        && container.state() instanceof ContainerState.Running running
+                        && running.paused())
                 .map(container -> container.plan().name())
                 .toList();
         known.keySet().retainAll(names);
         return names.stream()
-                .filter(name -> known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
-                .map(name -> Condition.warning(Kind.RUNTIME, "task %s is paused".formatted(name),
-                                "unless a backup is copying its volume, run on that node: `docker unpause %s`".formatted(name))
+                .filter(name ->
+                        known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
+                .map(name -> Condition.warning(
+                                Kind.RUNTIME,
+                                "task %s is paused".formatted(name),
+                                "unless a backup is copying its volume, run on that node: `docker unpause %s`"
+                                        .formatted(name))
                         .withSubject("paused " + name));
     }
 

@@ -45,7 +45,8 @@ final class Webhooks {
         } catch (SettingsException refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         } catch (ConnectException _) {
-            return Optional.of("the leader cannot connect to " + host + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
+            return Optional.of("the leader cannot connect to " + host
+                    + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
         } catch (IOException | RuntimeException broken) {
             // Its words may quote the server, and the server the request. No receiver may end the daemon.
             return Optional.of("the connection to %s, or to its proxy, has failed".formatted(host));

@@ -31,6 +31,7 @@ import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.proxy.certificates.CertificateIssuer;
+import io.panal.proxy.certificates.Credentials;
 import io.panal.proxy.certificates.OwnCertificates;
 import java.io.IOException;
 import java.time.Duration;
@@ -272,7 +273,8 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     public Answer submit(Command command, Duration timeout) throws InterruptedException {
-        Optional<Answer> refusal = OwnCertificates.refusal(command, state.view());
+        Optional<Answer> refusal =
+                OwnCertificates.refusal(command, state.view()).or(() -> Credentials.refusal(command, state.view()));
         Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
         Deadline end = Deadline.after(timeout);
         Answer answer = refusal.isPresent() ? refusal.get() : requests.submit(command, end);

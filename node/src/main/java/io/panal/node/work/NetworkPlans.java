@@ -80,6 +80,7 @@ final class NetworkPlans {
                         port.targetPort(),
                         rotated(
                                 service.backends().stream()
+                                        .filter(backend -> !backend.lacksPorts())
                                         .map(NetworkOrders.Backend::ip)
                                         .toList(),
                                 nodeAddress),

@@ -70,6 +70,12 @@ final class TaskReadiness {
                                 || each.backends().stream().anyMatch(other -> other.port(route) != route.port())))
                 .map(Route::port)
                 .collect(Collectors.toCollection(HashSet::new));
+        orders.overlays().stream()
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(each -> each.id().equals(service))
+                .flatMap(each -> each.authPorts().stream())
+                .filter(isAwaited::test)
+                .forEach(taken::add);
         for (InetSocketAddress other : others(task, service, orders, exposed)) {
             // In the ingress network only nodes reach a task.
             if (takesConnections(isInIngress(other, orders) ? NetworkNamespace.own() : namespace, other)) {
@@ -114,7 +120,7 @@ final class TaskReadiness {
     }
 
     private static Set<Integer> published(Balanced service) {
-        Set<Integer> ports = new HashSet<>();
+        Set<Integer> ports = new HashSet<>(service.authPorts());
         service.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
                 .forEach(port -> ports.add(port.targetPort()));

@@ -556,6 +556,30 @@ class HttpsIT {
         docker("service rm own_a weak").must();
     }
 
+    /// `GuardsTest` has the guards themselves.
+    @Test
+    void everyNodeGetsThePasswordsAndFindsTheAuthService() {
+        Path users = place.storage().resolve("users");
+        Commands.run("htpasswd", "-cbB", users.toString(), "ana", "secret").must();
+        docker("secret create users " + users).must();
+        create(
+                        "staff",
+                        "-l io.panal.https=staff.test:8080 -l io.panal.https.users=users -l io.panal.https.auth=login:8080/auth -l io.panal.https.auth.headers=X-User")
+                .must();
+        awaitListed("staff.test .* the auth service login is not found");
+        create("login", "--replicas=1").must();
+        awaitAnswer("staff.test", "/", "needs a password");
+        awaitAnswer("ana:secret@staff.test", "/", "sign in");
+        Eventually.asserted(() -> assertThat(curl("c", root, "https://ana:secret@staff.test/", "-b", "user=ana")
+                        .out())
+                .contains("\"x-user\":\"ana\""));
+        docker("service update -d --no-resolve-image --label-add=io.panal.https.auth=login staff")
+                .must();
+        awaitListed("staff.test .* task login.1 listens on 8080, not on the label's port 80\n");
+        assertThat(docker("secret rm users").err()).contains("in use by the following service: staff");
+        docker("service rm staff login").must();
+    }
+
     @Test
     void traefiksLabelsCountOnceTheyAreSwitchedOn() {
         String labels =
@@ -572,11 +596,14 @@ class HttpsIT {
                 "1/1",
                 () -> panal("service ls -f name=blog --format {{.Replicas}}").must());
         assertThat(panal("route ls").must()).doesNotContain("blog", "admin", "inner");
+        assertThat(panal("route preview").must())
+                .containsPattern("blog +blog.test +8080 +ok")
+                .containsPattern("admin +\\(no route\\) +no service defines");
 
         panal("route settings --traefik-labels").must();
 
         awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
-        awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares=");
+        awaitListed("\\(no route\\) +admin .*no service defines the middleware password");
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
         awaitAnswer("blog.test", "/admin", "no task");
@@ -609,13 +636,17 @@ class HttpsIT {
         try (var pebble =
                 new Pebble(programs, place.storage().resolve("pebble"), place.host(), place.address(validated))) {
             // The validation waits for this node, so the leader dies in the middle of the order.
-            place.inside(validated, "kill -STOP $(%s)".formatted(HAPROXY)).must();
+            place.inside(
+                            validated,
+                            "nft 'table ip slow { chain in { type filter hook input priority 0; ip saddr %s tcp dport 80 drop; }; }'"
+                                    .formatted(place.host()))
+                    .must();
             panal("route settings --accept-terms --directory %s --directory-ca %s"
                             .formatted(pebble.url(), pebble.own()))
                     .must();
             Eventually.holds("a validation", () -> pebble.count("Attempting to validate"), count -> count > 0);
             place.inside(leader, "pkill -KILL -x java").must();
-            place.inside(validated, "kill -CONT $(%s)".formatted(HAPROXY)).must();
+            place.inside(validated, "nft delete table ip slow").must();
 
             awaitAnswer(pebble.root(), "https://shop.example.net/", "no task");
             assertThat(pebble.count("Added order")).isEqualTo(1);

@@ -4,6 +4,7 @@ import io.panal.consensus.identity.SigningRequest;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Issuer;
+import io.panal.core.store.View;
 import io.panal.images.outside.Outside;
 import io.panal.images.outside.TlsFailures;
 import io.panal.images.outside.WebClient;
@@ -26,6 +27,8 @@ import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.connector.Connection;
 import org.shredzone.acme4j.connector.NetworkSettings;
@@ -53,6 +56,7 @@ final class AcmeClient implements AutoCloseable {
 
     private final HttpsSettings settings;
     private final KeyPair account;
+    private final Optional<Binding> binding;
     private final WebClient web = new WebClient(Outside.ofProcess(), TIMEOUT);
     private final HttpClient http;
     private final Session session;
@@ -76,8 +80,28 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
+    /// The keys of an account that the user has at the authority already (RFC 8555, 7.3.4).
+    record Binding(String id, String key) {
+        static Optional<Binding> of(HttpsSettings settings, View view) throws IOException {
+            Optional<String> secret = settings.eabSecret();
+            if (secret.isEmpty()) {
+                return Optional.empty();
+            }
+            Credentials lines = Credentials.of(secret.get(), view);
+            return Optional.of(new Binding(
+                    lines.require("EAB_KID", "[^\\s\"']+", "the key's id"),
+                    lines.require("EAB_HMAC", "[\\w-]{43,}=*", "a key of 32 bytes or more, in base64url")));
+        }
+
+        @Override
+        public String toString() {
+            return id;
+        }
+    }
+
     /// Sends nothing yet.
-    AcmeClient(HttpsSettings settings, Issuer issuer) throws IOException {
+    AcmeClient(HttpsSettings settings, Issuer issuer, Optional<Binding> binding) throws IOException {
+        this.binding = binding;
         this.settings = settings;
         this.account = Chains.keys(issuer.accountKeys());
         URI directory = URI.create(settings.directory());
@@ -142,6 +166,11 @@ final class AcmeClient implements AutoCloseable {
                         false,
                         limit.getRetryAfter());
             case AcmeServerException refusal
+            when isType(refusal, "externalAccountRequired") ->
+                new IOException(
+                        "%s needs an external account: panal route settings --eab SECRET".formatted(authority),
+                        failure);
+            case AcmeServerException refusal
             when !isType(refusal, "serverInternal") && !isType(refusal, "badNonce") ->
                 new RefusedException(
                         "%s refuses: %s".formatted(authority, refusal.getMessage()), true, Optional.empty());
@@ -173,6 +202,7 @@ final class AcmeClient implements AutoCloseable {
             if (!settings.email().isEmpty()) {
                 builder.addEmail(settings.email());
             }
+            binding.ifPresent(own -> builder.withKeyIdentifier(own.id(), own.key()));
             login = Optional.of(builder.createLogin(session));
         }
         return login.get();
@@ -181,7 +211,9 @@ final class AcmeClient implements AutoCloseable {
     /// Opens an order, which issues nothing yet.
     ///
     /// @param former the certificate of this authority that the new one replaces, which spares its rate limits
-    Certificate.Order order(String host, Optional<Certificate.Issued> former) throws IOException, InterruptedException {
+    /// @param place for DNS-01; empty for HTTP-01
+    Certificate.Order order(String host, Optional<Certificate.Issued> former, Optional<Certificate.TxtRecord> place)
+            throws IOException, InterruptedException {
         Order order = call(() -> {
             if (former.isPresent() && hasRenewalInformation()) {
                 try {
@@ -198,8 +230,37 @@ final class AcmeClient implements AutoCloseable {
             }
             return login().newOrder().domain(host).create();
         });
+        String proof = call(() -> proof(order, place.isPresent()));
         return new Certificate.Order(
-                settings.directory(), order.getLocation().toString(), Chains.text(SigningRequest.newKey()));
+                settings.directory(),
+                order.getLocation().toString(),
+                Chains.text(SigningRequest.newKey()),
+                place.isPresent() ? "" : proof,
+                place.filter(_ -> !proof.isEmpty())
+                        .map(own -> new Certificate.TxtRecord(own.name(), proof, own.zone())));
+    }
+
+    /// The record's value or the token; empty if the authority remembers an earlier proof.
+    private static String proof(Order order, boolean isByDns) throws IOException {
+        Authorization authorization = order.getAuthorizations().getFirst();
+        if (authorization.getStatus() == Status.VALID) {
+            return "";
+        }
+        Challenge challenge = challenge(authorization, isByDns);
+        String proof =
+                challenge instanceof Dns01Challenge dns ? dns.getDigest() : ((Http01Challenge) challenge).getToken();
+        if (!proof.matches("[\\w-]{1,255}")) {
+            throw new RefusedException("the authority's token is not base64url", true, Optional.empty());
+        }
+        return proof;
+    }
+
+    private static Challenge challenge(Authorization authorization, boolean isByDns) throws RefusedException {
+        String type = isByDns ? Dns01Challenge.TYPE : Http01Challenge.TYPE;
+        return authorization
+                .<Challenge>findChallenge(type)
+                .orElseThrow(() ->
+                        new RefusedException("the authority offers no challenge " + type, true, Optional.empty()));
     }
 
     private boolean hasRenewalInformation() throws AcmeException {
@@ -217,7 +278,7 @@ final class AcmeClient implements AutoCloseable {
             Order order = login().bindOrder(URI.create(stored.url()).toURL());
             if (order.getStatus() == Status.PENDING) {
                 for (Authorization authorization : order.getAuthorizations()) {
-                    authorize(authorization);
+                    authorize(authorization, stored.record().isPresent());
                 }
                 order.fetch();
                 order.waitUntilReady(STEP_TIMEOUT);
@@ -239,12 +300,10 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
-    private static void authorize(Authorization authorization) throws AcmeException, IOException, InterruptedException {
+    private static void authorize(Authorization authorization, boolean isByDns)
+            throws AcmeException, IOException, InterruptedException {
         if (authorization.getStatus() != Status.VALID) {
-            Http01Challenge challenge = authorization
-                    .findChallenge(Http01Challenge.class)
-                    .orElseThrow(() ->
-                            new RefusedException("the authority offers no HTTP-01 challenge", true, Optional.empty()));
+            Challenge challenge = challenge(authorization, isByDns);
             if (challenge.getStatus() == Status.PENDING) {
                 challenge.trigger();
             }

@@ -27,7 +27,8 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final Duration YOUNGEST_RENEWAL = Duration.ofMinutes(10);
 
     private AcmeClient client() throws IOException {
-        return new AcmeClient(view.httpsSettings(), view.issuer().orElseThrow());
+        return new AcmeClient(
+                view.httpsSettings(), view.issuer().orElseThrow(), AcmeClient.Binding.of(view.httpsSettings(), view));
     }
 
     /// @throws IOException if the log has refused a step; failures of the attempt are stored
@@ -35,15 +36,22 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         Certificate present = job.present();
         String host = present.host();
         try (AcmeClient client = client()) {
+            DnsChallenges dns = DnsChallenges.of(view);
+            Optional<Certificate.TxtRecord> place = dns.placeOf(host);
             if (present.order()
                     .filter(own -> own.source().equals(job.source().key()))
+                    .filter(own -> own.record().isEmpty()
+                            || own.record()
+                                    .map(Certificate.TxtRecord::zone)
+                                    .equals(place.map(Certificate.TxtRecord::zone)))
                     .isEmpty()) {
-                if (view.httpsSettings().checksNames()) {
-                    NameCheck.require(host, view.issuer().orElseThrow().thumbprint(), view);
+                removeRecord(present);
+                if (place.isEmpty() && view.httpsSettings().checksNames()) {
+                    new NameCheck(host, view).require();
                 }
-                present = store(present.ordered(Optional.of(client.order(host, job.issued()))));
+                present = store(present.ordered(Optional.of(client.order(host, job.issued(), place))));
             }
-            Certificate.Issued issued = client.complete(host, present.order().orElseThrow());
+            Certificate.Issued issued = complete(present, client, dns);
             Certificate.Renewal renewal = renewal(client, issued);
             Instant earliest = Instant.now().plus(YOUNGEST_RENEWAL);
             boolean isEarly = renewal.at().filter(earliest::isAfter).isPresent()
@@ -66,6 +74,40 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         } catch (IOException unreached) {
             fail(new CertificatePlan.Job(present, job.source()), unreached, false, Optional.empty());
         }
+    }
+
+    /// After an interrupt the record stays, because the next leader goes on with it.
+    private Certificate.Issued complete(Certificate ordered, AcmeClient client, DnsChallenges dns)
+            throws IOException, InterruptedException {
+        Certificate.Order order = ordered.order().orElseThrow();
+        try {
+            if (order.record().isPresent()) {
+                dns.publish(order.record().get());
+            } else if (!order.token().isEmpty()) {
+                new NameCheck(ordered.host(), view).awaitNodes(order.token());
+            }
+            Certificate.Issued issued = client.complete(ordered.host(), order);
+            removeRecord(ordered);
+            return issued;
+        } catch (IOException failed) {
+            if (!Thread.currentThread().isInterrupted()) {
+                removeRecord(ordered);
+            }
+            throw failed;
+        }
+    }
+
+    private void removeRecord(Certificate ordered) throws IOException, InterruptedException {
+        Optional<Certificate.TxtRecord> record = ordered.order().flatMap(Certificate.Order::record);
+        if (record.isPresent()) {
+            DnsChallenges.of(view).remove(record.get());
+        }
+    }
+
+    /// Gives up the order of a name that has no route any more.
+    void abandon(CertificatePlan.Job job) throws IOException, InterruptedException {
+        removeRecord(job.present());
+        var _ = store(job.present().ordered(Optional.empty()));
     }
 
     private void fail(CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)

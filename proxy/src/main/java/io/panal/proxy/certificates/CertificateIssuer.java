@@ -121,6 +121,7 @@ public final class CertificateIssuer implements AutoCloseable {
             var jobs = new AcmeJobs(view, log);
             plan.obtain().forEach(job -> begin(job, busy, () -> jobs.obtain(job)));
             plan.inquire().forEach(job -> begin(job, busy, () -> jobs.inquire(job)));
+            plan.abandon().forEach(job -> begin(job, busy, () -> jobs.abandon(job)));
             return plan.askAgain()
                     .map(at -> Duration.between(now, at))
                     .filter(wait -> wait.compareTo(LONGEST_PAUSE) < 0)

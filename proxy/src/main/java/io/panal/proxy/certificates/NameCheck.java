@@ -1,25 +1,26 @@
 package io.panal.proxy.certificates;
 
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.nio.channels.DatagramChannel;
-import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 
 /// Fetches a test token through a host name, as the authority will. A failure here costs none of its few attempts.
-final class NameCheck {
+record NameCheck(String host, View view) {
     private static final int TIMEOUT_MILLIS = 3000;
     private static final int ANSWER_BYTES_MAX = 4096;
 
@@ -28,12 +29,20 @@ final class NameCheck {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-    private NameCheck() {}
+    private static final Duration SPREADING = Duration.ofSeconds(3);
+    private static final int NODES_ASKED_MAX = 32;
 
-    /// Tries all addresses of the name, because the authority may choose any.
+    private enum Reply {
+        RIGHT,
+        WRONG,
+        NONE
+    }
+
+    /// One address of the name must answer, and none may belong to another server. A silent one may be a dead
+    /// node, which must not keep the others from their certificate.
     ///
     /// @throws IOException with the reason for the user
-    static void require(String host, String thumbprint, View view) throws IOException, InterruptedException {
+    void require() throws IOException, InterruptedException {
         List<InetAddress> addresses;
         try {
             addresses = List.of(InetAddress.getAllByName(host));
@@ -41,39 +50,55 @@ final class NameCheck {
             throw new IOException(
                     "%s does not resolve: give it a DNS record with the address of a node".formatted(host), unknown);
         }
+        Map<Reply, InetAddress> replies = new EnumMap<>(Reply.class);
+        Deadline end = Deadline.after(NODE_TIMEOUT);
         for (InetAddress address : addresses) {
+            boolean isNode = node(address).filter(own -> !own.isDown()).isPresent();
+            replies.putIfAbsent(
+                    await(address, Certificate.Order.TEST_TOKEN, isNode ? end : Deadline.after(Duration.ZERO)),
+                    address);
+        }
+        if (replies.containsKey(Reply.WRONG) || !replies.containsKey(Reply.RIGHT)) {
+            InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
             String shown = Cidr.shown(address);
-            Optional<Node> node = view.nodes().all().stream()
-                    .filter(own -> own.senderAddresses().contains(shown)
-                            || own.senderAddresses().contains(address.getHostAddress()))
-                    .findFirst();
-            Deadline end = Deadline.after(node.isPresent() ? NODE_TIMEOUT : Duration.ZERO);
-            while (isRoutable(address, addresses) && !answers(address, host, thumbprint)) {
-                if (end.isOver()) {
-                    throw new IOException(node.map(own ->
-                                    "%s points to node %s (%s), but Panal does not answer on its port 80: run panal doctor"
-                                            .formatted(host, own.hostname(), shown))
-                            .orElse("%s points to %s, which is no node".formatted(host, shown)));
-                }
-                Thread.sleep(LOOK_AGAIN);
-            }
+            throw new IOException(node(address)
+                    .map(own -> "%s points to node %s (%s), but Panal does not answer on its port 80: run panal doctor"
+                            .formatted(host, own.hostname(), shown))
+                    .orElse("%s points to %s, which is no node".formatted(host, shown)));
         }
     }
 
-    /// A leader without IPv6 can judge only the other addresses. Connecting a UDP socket sends nothing.
-    private static boolean isRoutable(InetAddress address, List<InetAddress> all) {
-        if (address instanceof Inet4Address || all.stream().noneMatch(Inet4Address.class::isInstance)) {
-            return true;
-        }
-        try (var probe = DatagramChannel.open()) {
-            return probe.connect(new InetSocketAddress(address, 80)).isConnected();
-        } catch (IOException | UnsupportedAddressTypeException _) {
-            return false;
+    private Optional<Node> node(InetAddress address) {
+        return view.nodes().all().stream()
+                .filter(own -> own.senderAddresses().contains(Cidr.shown(address))
+                        || own.senderAddresses().contains(address.getHostAddress()))
+                .findFirst();
+    }
+
+    /// Gives the nodes a moment to get a token with their orders. They get them together, so a few speak for all.
+    void awaitNodes(String token) throws InterruptedException {
+        Deadline end = Deadline.after(SPREADING);
+        List<Callable<Reply>> questions = view.nodes().all().stream()
+                .filter(node -> !node.isDown())
+                .limit(NODES_ASKED_MAX)
+                .<Callable<Reply>>map(
+                        node -> () -> await(InetAddress.ofLiteral(node.status().addr()), token, end))
+                .toList();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            var _ = scope.invokeAll(questions);
         }
     }
 
-    private static boolean answers(InetAddress address, String host, String thumbprint) {
-        String token = "panal-" + UUID.randomUUID();
+    private Reply await(InetAddress address, String token, Deadline end) throws InterruptedException {
+        Reply reply = ask(address, token);
+        while (reply != Reply.RIGHT && !end.isOver()) {
+            Thread.sleep(LOOK_AGAIN);
+            reply = ask(address, token);
+        }
+        return reply;
+    }
+
+    private Reply ask(InetAddress address, String token) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -81,10 +106,11 @@ final class NameCheck {
                     .write("GET /.well-known/acme-challenge/%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                             .formatted(token, host)
                             .getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.ISO_8859_1)
-                    .contains(token + "." + thumbprint);
+            String answer =
+                    new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.ISO_8859_1);
+            return answer.contains(token + "." + view.issuer().orElseThrow().thumbprint()) ? Reply.RIGHT : Reply.WRONG;
         } catch (IOException _) {
-            return false;
+            return Reply.NONE;
         }
     }
 }

@@ -31,6 +31,7 @@ final class Haproxy {
     private final HaproxyFiles files;
     private final HaproxySocket socket;
     private final HaproxyProcess process;
+    private final PasswordChecker passwords;
 
     /// What the process has, or had when it ended; empty if that is unknown.
     private Optional<Layout> layout;
@@ -47,10 +48,11 @@ final class Haproxy {
     private record Written(String pem, String digest) {}
 
     /// Adopts the process of an earlier daemon.
-    Haproxy(HaproxyFiles files, AccessLog log) {
+    Haproxy(HaproxyFiles files, AccessLog log, HaproxyProgram program) {
         this.files = files;
         this.socket = new HaproxySocket(files);
-        this.process = new HaproxyProcess(files, log);
+        this.process = new HaproxyProcess(files, log, program);
+        this.passwords = new PasswordChecker(files.passwordSocket());
         this.layout = files.readLayout();
         process.adopt();
     }
@@ -77,7 +79,7 @@ final class Haproxy {
     /// @return the servers that get no more requests from now on
     /// @throws IOException with the reason for the user
     Set<Layout.Server> match(Sites wanted) throws IOException, InterruptedException {
-        if (wanted.targets().isEmpty()) {
+        if (wanted.routes().isEmpty()) {
             remove();
             return Set.of();
         }
@@ -106,6 +108,10 @@ final class Haproxy {
     private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
         Optional<Layout> former = layout.filter(_ -> process.isRunning());
         Layout next = layout().next(wanted, writeCertificates(wanted.certificates()), Instant.now());
+        // Requests under the former rules are still on their way.
+        Map<String, List<String>> both = new HashMap<>(layout().passwords());
+        both.putAll(next.passwords());
+        passwords.serve(both);
         if (former.equals(Optional.of(next))) {
             return Set.of();
         }
@@ -116,6 +122,7 @@ final class Haproxy {
         gone.removeAll(present);
         if (former.isPresent()
                 && former.get().backends().size() == next.backends().size()
+                && former.get().settings().equals(next.settings())
                 && isChanged(former.get(), next, wanted)) {
             retired.removeAll(present);
             retired.addAll(gone);
@@ -145,7 +152,7 @@ final class Haproxy {
         files.write(next);
         process.start();
         retired.clear();
-        LOG.log(INFO, () -> "HAProxy started routes=" + next.routes().size());
+        LOG.log(INFO, () -> "HAProxy started names=" + next.certificates().size());
     }
 
     /// @return a digest for each host
@@ -200,15 +207,27 @@ final class Haproxy {
 
     /// Notices a process that hangs, and deletes the disabled servers whose connections have ended.
     void tidy() throws IOException {
-        if (!process.check()) {
-            throw new IOException("HAProxy does not answer, and will be replaced");
+        if (layout.isPresent()) {
+            passwords.serve(layout.get().passwords());
         }
+        process.check();
         process.keepAppender();
+        files.limitMessages();
         for (Layout.Server server : List.copyOf(retired)) {
             if (socket.delete(server)) {
                 retired.remove(server);
             }
         }
+    }
+
+    /// Whether it has not answered the last question.
+    boolean isSilent() {
+        return process.isSilent();
+    }
+
+    /// HAProxy goes on without this daemon.
+    void leave() {
+        passwords.stop();
     }
 
     /// Ends HAProxy with all its connections, and deletes the keys.
@@ -221,6 +240,7 @@ final class Haproxy {
         layout = Optional.empty();
         written.clear();
         refused.clear();
+        passwords.stop();
         retired.clear();
     }
 }

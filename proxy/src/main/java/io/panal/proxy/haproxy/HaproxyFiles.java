@@ -2,12 +2,16 @@ package io.panal.proxy.haproxy;
 
 import io.panal.core.Hashes;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.HttpsSettings;
 import io.panal.kernel.system.CgroupLimits;
+import io.panal.kernel.system.OpenFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
@@ -23,12 +27,22 @@ record HaproxyFiles(Path directory) {
     /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
     private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 5s";
 
-    /// A busy connection has four buffers of 16 KB and the state of TLS, and may take a quarter of the host's memory.
-    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 100_000;
+    /// A busy connection has four buffers of 24 KB and the state of TLS, and may take a quarter of the host's
+    /// memory.
+    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 130_000;
 
+    /// Two, and one to spare: a HAProxy without free descriptors does not even answer the daemon.
+    private static final int DESCRIPTORS_OF_A_CONNECTION = 3;
     /// They all connect to one new task at the same moment.
     private static final int WAITING_MAX = 4000;
 
+    /// Half of what an nginx takes by default, so that one client cannot fill the application either.
+    private static final int OF_ONE_CLIENT_MAX = 500;
+    /// Twice the streams that a browser opens on one connection of HTTP/2.
+    private static final int OF_ONE_CLIENT_MIN = 200;
+
+    private static final int DETOURS_MAX = 1000;
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
     private static final int THREADS_MAX = 8;
     private static final int NOBODY = 65_534;
 
@@ -47,11 +61,6 @@ record HaproxyFiles(Path directory) {
         return address.replace(':', '_');
     }
 
-    /// The slash at the end makes `/api` cover `/api/x` and not `/apiary`.
-    static String routeKey(String name) {
-        return name + "/";
-    }
-
     Path configuration() {
         return directory.resolve("haproxy.cfg");
     }
@@ -64,12 +73,9 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("haproxy.log");
     }
 
-    Path routes() {
-        return directory.resolve("routes.map");
-    }
-
-    Path account() {
-        return directory.resolve("account.map");
+    /// Inside HAProxy's root directory.
+    Path passwordSocket() {
+        return directory.resolve("empty/passwords.sock");
     }
 
     Path certificateList() {
@@ -110,17 +116,31 @@ record HaproxyFiles(Path directory) {
         Files.write(layout(), Codec.BINARY.write(new Stored(Template.DIGEST, applied)));
     }
 
+    /// They are in memory, and HAProxy 2.6 writes a line for each client that leaves during a guard's question.
+    void limitMessages() throws IOException {
+        try (var channel = FileChannel.open(messages(), StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
+            channel.truncate(MESSAGE_BYTES_MAX);
+        }
+    }
+
     void forgetLayout() throws IOException {
         Files.deleteIfExists(layout());
     }
 
-    /// Writes all but the certificates.
-    void write(Layout wanted) throws IOException {
-        long connections = Math.clamp(CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION, 256, 50_000);
+    private static String head(HttpsSettings settings) throws IOException {
+        long connections = Math.clamp(
+                Math.min(
+                        CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION,
+                        OpenFiles.most() / DESCRIPTORS_OF_A_CONNECTION),
+                1024,
+                50_000);
         boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
         boolean hasUser = Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1).stream()
                 .anyMatch(line -> line.startsWith("haproxy:"));
-        String head = Template.TEXT
+        int ofOneClient =
+                settings.clientLimit().orElse(Math.clamp(connections / 16, OF_ONE_CLIENT_MIN, OF_ONE_CLIENT_MAX));
+        long detours = Math.min(DETOURS_MAX, connections / 8);
+        return Template.TEXT
                 .replace(
                         "@USER@",
                         hasUser ? "user haproxy\n    group haproxy" : "uid %d\n    gid %d".formatted(NOBODY, NOBODY))
@@ -129,13 +149,21 @@ record HaproxyFiles(Path directory) {
                         Integer.toString(
                                 Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors())))
                 .replace("@CONNECTIONS@", Long.toString(connections))
-                .replace("@CONNECTIONS_OF_ONE@", Long.toString(connections / 2))
+                .replace("@PUBLIC_CONNECTIONS@", Long.toString(connections - 2 * detours))
+                .replace("@DETOURS@", Long.toString(detours))
+                .replace("@OF_ONE_CLIENT@", Integer.toString(ofOneClient))
                 .replace("@WAITING@", Long.toString(Math.min(WAITING_MAX, connections / 4)))
-                .replace("@IPV6@", hasIpv6 ? "" : "#");
-        var text = new StringBuilder(head);
+                .replace("@HAS_IPV6@", hasIpv6 ? "1" : "0")
+                .replace("@HAS_TRUSTED@", settings.trustedProxies().isEmpty() ? "0" : "1")
+                .replace("@HAS_PROXY_PROTOCOL@", settings.expectsProxyProtocol() ? "1" : "0");
+    }
+
+    /// Writes all but the certificates.
+    void write(Layout wanted) throws IOException {
+        var text = new StringBuilder(head(wanted.settings()));
         for (int number = 0; number < wanted.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
-                text.append("\nbackend ").append(protocol.backend(number)).append('\n');
+                text.append("\nbackend ").append(protocol.backend(number)).append(" from tasks\n");
                 for (String address : wanted.backends().get(number).servers()) {
                     text.append("    server ").append(protocol.server(address)).append('\n');
                 }
@@ -143,17 +171,14 @@ record HaproxyFiles(Path directory) {
         }
         Files.writeString(configuration(), text);
         Files.writeString(directory.resolve(Template.SCRIPT_NAME), Template.SCRIPT);
-        Files.write(
-                directory.resolve("awaited.map"),
-                wanted.waits().entrySet().stream()
-                        .map(wait -> wait.getKey() + " " + wait.getValue())
-                        .toList());
-        Files.write(
-                routes(),
-                wanted.routes().entrySet().stream()
-                        .map(route -> routeKey(route.getKey()) + " b" + route.getValue())
-                        .toList());
-        Files.writeString(account(), wanted.thumbprint().isEmpty() ? "" : "thumbprint " + wanted.thumbprint() + "\n");
+        for (String map : Layout.MAPS) {
+            Files.write(
+                    directory.resolve(map),
+                    wanted.map(map).entrySet().stream()
+                            .map(entry -> entry.getKey() + " " + entry.getValue())
+                            .toList());
+        }
+        Files.write(directory.resolve("trusted.list"), wanted.settings().trustedProxies());
         Files.write(
                 certificateList(),
                 wanted.certificates().keySet().stream().map(this::listed).toList());
@@ -165,8 +190,10 @@ record HaproxyFiles(Path directory) {
     }
 
     private static final class Template {
-        static final String SCRIPT_NAME = "await-task.lua";
-        static final String TEXT = read("haproxy.cfg");
+        static final String SCRIPT_NAME = "routes.lua";
+        static final String TEXT = read("haproxy.cfg")
+                .replace("@LAST_STEPS@", read("last-steps.cfg"))
+                .replace("@GZIP@", read("gzip.cfg"));
         static final String SCRIPT = read(SCRIPT_NAME);
         static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
 

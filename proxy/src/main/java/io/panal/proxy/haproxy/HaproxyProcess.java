@@ -4,6 +4,7 @@ import io.panal.core.text.Printable;
 import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.system.Priority;
+import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.net.BindException;
@@ -26,18 +27,23 @@ final class HaproxyProcess {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration IDLE_SILENCE = Duration.ofSeconds(20);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
 
     private final HaproxyFiles files;
     private final AccessLog log;
-    private final HaproxyProgram program = new HaproxyProgram();
+    private final HaproxyProgram program;
     private Optional<ProcessHandle> current = Optional.empty();
     private Optional<ProcessHandle> appender = Optional.empty();
-    private boolean isSilent;
+    private Optional<Silence> silence = Optional.empty();
+    private boolean isHung;
 
     /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
     private final List<ProcessHandle> predecessors = new ArrayList<>();
+
+    /// @param used the processor time that it had used when it last did anything
+    private record Silence(Optional<Duration> used, Deadline end) {}
 
     /// HAProxy did not start because of one certificate.
     static final class CertificateRefusedException extends IOException {
@@ -52,14 +58,15 @@ final class HaproxyProcess {
         }
     }
 
-    HaproxyProcess(HaproxyFiles files, AccessLog log) {
+    HaproxyProcess(HaproxyFiles files, AccessLog log, HaproxyProgram program) {
+        this.program = program;
         this.files = files;
         this.log = log;
     }
 
     /// Finds the process that an earlier daemon has started.
     void adopt() {
-        current = new HaproxySocket(files).process();
+        current = new HaproxySocket(files).process().or(this::listener);
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
                 .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
                 .findFirst());
@@ -73,15 +80,38 @@ final class HaproxyProcess {
     }
 
     boolean isRunning() {
-        return !isSilent && current.filter(this::isOurs).isPresent();
+        return !isHung && current.filter(this::isOurs).isPresent();
     }
 
-    /// A process that does not answer on its socket no longer counts as running.
+    boolean isSilent() {
+        return silence.isPresent();
+    }
+
+    /// A silent process no longer counts as running once it has stopped using the processor. A busy one is left
+    /// alone, because its end would cut all streams; HAProxy's own watchdog ends one that loops.
     ///
-    /// @return whether it has answered
-    boolean check() {
-        isSilent = new HaproxySocket(files).process().isEmpty();
-        return !isSilent;
+    /// @throws IOException if it does not answer
+    void check() throws IOException {
+        Optional<Duration> before = used();
+        var begun = new Silence(before, Deadline.after(IDLE_SILENCE));
+        if (new HaproxySocket(files).process().isPresent()) {
+            silence = Optional.empty();
+            isHung = false;
+            return;
+        }
+        Silence known = silence.filter(own -> own.used().equals(before)).orElse(begun);
+        silence = Optional.of(known);
+        boolean isHeld = current.flatMap(own -> ProcessStatus.of((int) own.pid()))
+                .filter(ProcessStatus::isHeld)
+                .isPresent();
+        // Without its socket it can never be changed again.
+        isHung = !Files.exists(files.socket())
+                || (known.used().equals(used()) && (isHeld || known.end().isOver()));
+        throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not answer");
+    }
+
+    private Optional<Duration> used() {
+        return current.flatMap(own -> own.info().totalCpuDuration());
     }
 
     /// A process that has ended has no command line, even before its parent has noticed.
@@ -108,9 +138,11 @@ final class HaproxyProcess {
                     files.socket().toString(),
                     "-sf",
                     Long.toString(former.get().pid())));
+        } else if (isRunning()) {
+            throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the former ones");
         } else {
             // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
-            end(isListening() ? ours() : List.of());
+            end(listener().isPresent() ? ours() : List.of());
             requirePorts();
         }
         var builder = new ProcessBuilder(command)
@@ -124,7 +156,8 @@ final class HaproxyProcess {
         awaitAnswer(started);
         former.ifPresent(predecessors::add);
         current = Optional.of(started.toHandle());
-        isSilent = false;
+        silence = Optional.empty();
+        isHung = false;
     }
 
     private static String output(ProcessHandle haproxy) {
@@ -153,12 +186,13 @@ final class HaproxyProcess {
         return ProcessHandle.allProcesses().filter(this::isOurs).toList();
     }
 
-    private boolean isListening() {
+    private Optional<ProcessHandle> listener() {
         return PortOwners.HERE
                 .find("tcp", PORTS.getLast())
-                .filter(owner -> owner instanceof PortOwners.Owner.Program(String _, long id)
-                        && ProcessHandle.of(id).filter(this::isOurs).isPresent())
-                .isPresent();
+                .flatMap(owner -> owner instanceof PortOwners.Owner.Program(String _, long id)
+                        ? ProcessHandle.of(id)
+                        : Optional.empty())
+                .filter(this::isOurs);
     }
 
     private static void requirePorts() throws IOException {
@@ -181,7 +215,8 @@ final class HaproxyProcess {
 
     private void awaitAnswer(Process started) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
-        while (new HaproxySocket(files)
+        // A question that reaches the former process as it stops gets no answer.
+        while (new HaproxySocket(files, Duration.ofSeconds(1))
                 .process()
                 .filter(own -> own.pid() == started.pid())
                 .isEmpty()) {

@@ -7,10 +7,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Finds the distribution's HAProxy.
-final class HaproxyProgram {
+///
+/// @param directories with colons between them
+record HaproxyProgram(String directories) {
+    static final HaproxyProgram OF_HOST =
+            new HaproxyProgram(Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin");
+
     /// @throws IOException if there is none, with a message for the user
     Path find() throws IOException {
-        return Stream.of((Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin").split(":"))
+        return Stream.of(directories.split(":"))
                 .filter(directory -> directory.startsWith("/"))
                 .map(directory -> Path.of(directory, "haproxy"))
                 .filter(Files::isExecutable)

@@ -17,21 +17,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Changes a running HAProxy through its runtime API (management guide 2.6, section 9.3).
 ///
 /// HAProxy has no status codes, so each command names the answer that means success.
-record HaproxySocket(HaproxyFiles files) {
+record HaproxySocket(HaproxyFiles files, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
     /// The column `scur` of `show stat`.
     private static final int REQUESTS_COLUMN = 4;
 
+    HaproxySocket(HaproxyFiles files) {
+        this(files, TIMEOUT);
+    }
+
     private String ask(String command) throws IOException {
-        Deadline end = Deadline.after(TIMEOUT);
+        Deadline end = Deadline.after(timeout);
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 var selector = Selector.open()) {
             channel.configureBlocking(false);
@@ -60,8 +66,8 @@ record HaproxySocket(HaproxyFiles files) {
     private void run(String command, String... successes) throws IOException {
         String answer = ask(command);
         if (successes.length == 0 ? !answer.isEmpty() : Stream.of(successes).noneMatch(answer::contains)) {
-            throw new IOException("HAProxy refused \"%s\": %s"
-                    .formatted(command.lines().findFirst().orElse(""), Printable.line(answer, 300)));
+            throw new IOException(
+                    "HAProxy refused \"%s\": %s".formatted(command.split("[,\n]", 2)[0], Printable.line(answer, 300)));
         }
     }
 
@@ -88,10 +94,7 @@ record HaproxySocket(HaproxyFiles files) {
                 serve(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
             }
         }
-        if (!next.thumbprint().equals(former.thumbprint())) {
-            run("clear map account.map");
-            run("add map account.map thumbprint " + next.thumbprint());
-        }
+
         Set<Layout.Server> had = former.servers();
         Set<Layout.Server> has = next.servers();
         for (Layout.Server server : has) {
@@ -99,17 +102,7 @@ record HaproxySocket(HaproxyFiles files) {
                 add(server);
             }
         }
-        for (var wait : next.waits().entrySet()) {
-            if (!former.waits().containsKey(wait.getKey())) {
-                run("add map awaited.map %s %d".formatted(wait.getKey(), wait.getValue()));
-            }
-        }
-        changeRoutes(former.routes(), next.routes());
-        for (String backend : former.waits().keySet()) {
-            if (!next.waits().containsKey(backend)) {
-                run("del map awaited.map " + backend);
-            }
-        }
+        changeMaps(former, next);
         for (Layout.Server server : had) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
                 run("disable server " + name(protocol, server));
@@ -126,20 +119,22 @@ record HaproxySocket(HaproxyFiles files) {
         }
     }
 
-    private void changeRoutes(Map<String, Integer> former, Map<String, Integer> next) throws IOException {
-        for (var route : next.entrySet()) {
-            Integer known = former.get(route.getKey());
-            if (!route.getValue().equals(known)) {
-                run("%s map routes.map %s b%d"
-                        .formatted(
-                                known == null ? "add" : "set",
-                                HaproxyFiles.routeKey(route.getKey()),
-                                route.getValue()));
+    /// A guarded path comes before a shorter one and goes after it, so that the shorter never gets its requests.
+    private void changeMaps(Layout former, Layout next) throws IOException {
+        for (String map : Layout.MAPS) {
+            for (var entry : new TreeMap<>(next.map(map)).reversed().entrySet()) {
+                String known = former.map(map).get(entry.getKey());
+                if (!entry.getValue().equals(known)) {
+                    run("%s map %s %s %s"
+                            .formatted(known == null ? "add" : "set", map, entry.getKey(), entry.getValue()));
+                }
             }
         }
-        for (String name : former.keySet()) {
-            if (!next.containsKey(name)) {
-                run("del map routes.map " + HaproxyFiles.routeKey(name));
+        for (String map : Layout.MAPS.reversed()) {
+            for (String key : new TreeSet<>(former.map(map).keySet())) {
+                if (!next.map(map).containsKey(key)) {
+                    run("del map %s %s".formatted(map, key));
+                }
             }
         }
     }

@@ -49,6 +49,7 @@ public final class HttpsProxy implements AutoCloseable {
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     private volatile String problem = "";
+    private volatile boolean isSilent;
     private volatile NetworkOrders ordered = NetworkOrders.NONE;
     private volatile Layout applied = Layout.NONE;
 
@@ -84,7 +85,7 @@ public final class HttpsProxy implements AutoCloseable {
         ordered = orders;
         lock.lock();
         try {
-            if (thread.isEmpty() && sites.targets().isEmpty()) {
+            if (thread.isEmpty() && sites.routes().isEmpty()) {
                 done.run();
             } else if (!isClosed) {
                 pending = Optional.of(new Order(sites, done));
@@ -110,7 +111,10 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// Why this node does not serve all routes, for an operator; empty if it does.
     public Optional<String> problem() {
-        return Optional.of(problem).filter(text -> !text.isEmpty());
+        return Optional.of(problem)
+                .filter(text -> !text.isEmpty())
+                .or(() -> Optional.of("HAProxy is too busy to answer the daemon: `panal route logs` shows its clients")
+                        .filter(_ -> isSilent));
     }
 
     /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
@@ -144,15 +148,18 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     private void run() {
+        var loop = new Loop();
         try {
-            new Loop().run();
+            loop.run();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } finally {
+            loop.haproxy.leave();
         }
     }
 
     private final class Loop {
-        private final Haproxy haproxy = new Haproxy(files, log);
+        private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> wanted = Optional.empty();
         private Optional<Deadline> retry = Optional.empty();
@@ -170,11 +177,12 @@ public final class HttpsProxy implements AutoCloseable {
                 order.ifPresent(own -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), own.done())));
                 acknowledge();
                 tidy();
+                isSilent = isOpen && haproxy.isSilent();
             }
         }
 
         private boolean isWanted() {
-            return wanted.filter(sites -> sites.targets().isEmpty()).isEmpty();
+            return wanted.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
 
         private Set<Layout.Server> match() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.panal.proxy.haproxy;
 
+import io.panal.core.model.HttpsSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,16 +23,29 @@ import java.util.stream.IntStream;
 /// starts with spare backends, and a target keeps its backend as long as it has routes.
 ///
 /// @param backends the position is the number in the backend's name
-/// @param routes the number of each route's backend
-/// @param waits by the name of a backend, until when requests wait for a task, in seconds since 1970
+/// @param maps the entries of each of [#MAPS]
 /// @param certificates a digest for each host name
+/// @param passwords as in [Sites]; a daemon that starts without a leader needs them
+/// @param settings a change needs a reload
 record Layout(
         List<Backend> backends,
-        Map<String, Integer> routes,
-        Map<String, Long> waits,
+        Map<String, Map<String, String>> maps,
         Map<String, String> certificates,
-        String thumbprint) {
-    static final Layout NONE = new Layout(List.of(), Map.of(), Map.of(), Map.of(), "");
+        Map<String, List<String>> passwords,
+        HttpsSettings settings) {
+    static final Layout NONE = new Layout(List.of(), Map.of(), Map.of(), Map.of(), HttpsSettings.NONE);
+
+    /// By the name of a backend, until when requests wait for a task, in seconds since 1970.
+    private static final String AWAITED = "awaited.map";
+    private static final String CHALLENGES = "challenges.map";
+    /// The backend of each target.
+    private static final String TARGETS = "targets.map";
+    /// See [RuleLines].
+    private static final String RULES = "rules.map";
+    /// The backend of each key of a route, and the id of its rules.
+    private static final String ROUTES = "routes.map";
+    /// Each may refer to those before it.
+    static final List<String> MAPS = List.of(AWAITED, CHALLENGES, TARGETS, RULES, ROUTES);
 
     private static final int SPARE_MIN = 16;
 
@@ -83,24 +96,50 @@ record Layout(
         wanted.servers()
                 .forEach((target, servers) ->
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
-        Map<String, Integer> numbered = new TreeMap<>();
-        wanted.targets().forEach((name, target) -> numbered.put(name, Objects.requireNonNull(numbers.get(target))));
-        return new Layout(next, numbered, nextWaits(wanted, numbers, now), digests, wanted.thumbprint());
+        return new Layout(next, nextMaps(wanted, numbers, now), digests, wanted.passwords(), wanted.settings());
+    }
+
+    private Map<String, Map<String, String>> nextMaps(Sites wanted, Map<String, Integer> numbers, Instant now) {
+        Map<String, String> targets = new TreeMap<>();
+        Map<String, String> rules = new TreeMap<>();
+        Map<String, String> routes = new TreeMap<>();
+        numbers.forEach((target, number) -> targets.put(target, "b" + number));
+        wanted.routes().forEach((key, site) -> {
+            site.rules().addTo(rules);
+            routes.put(key, targets.get(site.target()) + site.rules().suffix());
+        });
+        return Map.of(
+                AWAITED,
+                nextWaits(wanted, numbers, now),
+                CHALLENGES,
+                wanted.challenges(),
+                TARGETS,
+                targets,
+                RULES,
+                rules,
+                ROUTES,
+                routes);
+    }
+
+    Map<String, String> map(String name) {
+        return maps.getOrDefault(name, Map.of());
     }
 
     /// Nobody waits for a service that has had no ready task yet. Its port may have changed.
-    private Map<String, Long> nextWaits(Sites wanted, Map<String, Integer> numbers, Instant now) {
-        Map<String, Long> byService = new HashMap<>();
+    private Map<String, String> nextWaits(Sites wanted, Map<String, Integer> numbers, Instant now) {
+        Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
             Backend backend = backends.get(number);
-            Long until = waits.get("b" + number);
+            String until = map(AWAITED).get("b" + number);
             if (until != null || !backend.servers().isEmpty()) {
                 byService.put(
                         Sites.service(backend.target()),
-                        until != null ? until : now.plus(WAIT_FOR_TASK).getEpochSecond());
+                        until != null
+                                ? until
+                                : Long.toString(now.plus(WAIT_FOR_TASK).getEpochSecond()));
             }
         }
-        Map<String, Long> next = new TreeMap<>();
+        Map<String, String> next = new TreeMap<>();
         for (String target : wanted.awaited()) {
             Optional.ofNullable(byService.get(Sites.service(target)))
                     .ifPresent(until -> next.put("b" + numbers.get(target), until));
@@ -111,7 +150,7 @@ record Layout(
     /// The targets for whose tasks requests still wait.
     List<String> awaited(Instant now) {
         return IntStream.range(0, backends.size())
-                .filter(number -> waits.getOrDefault("b" + number, 0L) > now.getEpochSecond())
+                .filter(number -> Long.parseLong(map(AWAITED).getOrDefault("b" + number, "0")) > now.getEpochSecond())
                 .mapToObj(number -> backends.get(number).target())
                 .toList();
     }

@@ -1,74 +1,146 @@
 package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Route;
+import io.panal.core.model.RouteRule;
 import io.panal.core.model.Service;
 import java.net.Inet4Address;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
-/// What the orders want of the proxy.
+/// What the orders want of the proxy. A *target* is a service and a port of its tasks.
 ///
-/// @param targets by the name of a route, a service and a port of its tasks
+/// @param routes by each of [Route#keys]
 /// @param servers by target, the address and port of each ready task
 /// @param awaited the targets that have no ready task, and should get one
 /// @param certificates PEM by host name
+/// @param challenges the answers of HTTP-01, by token
+/// @param passwords lines of htpasswd, by their digest
 record Sites(
-        Map<String, String> targets,
+        Map<String, Site> routes,
         Map<String, List<String>> servers,
         Set<String> awaited,
         Map<String, String> certificates,
-        String thumbprint) {
-    static final Sites NONE = new Sites(Map.of(), Map.of(), Set.of(), Map.of(), "");
+        Map<String, String> challenges,
+        Map<String, List<String>> passwords,
+        HttpsSettings settings) {
+    static final Sites NONE = empty(HttpsSettings.NONE);
 
     /// A target that never has a task.
     private static final String CLOSED = "closed";
 
-    /// @throws IllegalArgumentException if a leader has sent what it should have refused
-    static Sites of(NetworkOrders orders) {
-        Map<String, String> targets = new TreeMap<>();
-        Map<String, List<String>> servers = new TreeMap<>();
-        Set<String> awaited = new TreeSet<>();
-        for (NetworkOrders.Balanced service : routed(orders)) {
-            for (Route route : service.routes()) {
-                String target = target(service.id(), route.port());
-                targets.put(route.name(), target);
-                if (service.awaitsTask()) {
-                    awaited.add(target);
-                }
-                servers.computeIfAbsent(
-                        target,
-                        _ -> service.backends().stream()
-                                .map(task ->
-                                        Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + task.port(route))
-                                .toList());
-            }
-        }
-        if (targets.isEmpty()) {
-            return NONE;
-        }
-        for (Route route : orders.https().closed()) {
-            targets.putIfAbsent(route.name(), CLOSED);
-            servers.put(CLOSED, List.of());
-        }
-        Map<String, String> certificates = new TreeMap<>();
-        orders.https().certificates().forEach(own -> certificates.put(own.host(), own.pem()));
-        if (!orders.https().thumbprint().matches("[\\w-]*")) {
-            throw new IllegalArgumentException("the thumbprint is not base64url");
-        }
-        return new Sites(targets, servers, awaited, certificates, orders.https().thumbprint());
+    record Site(String target, RuleLines rules) {}
+
+    private static Sites empty(HttpsSettings settings) {
+        return new Sites(
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                settings);
     }
 
-    /// The services that have routes.
+    /// @throws IllegalArgumentException if a leader has sent what it should have refused
+    static Sites of(NetworkOrders orders) {
+        return of(routed(orders), orders.https());
+    }
+
+    static Sites of(List<NetworkOrders.Balanced> services, NetworkOrders.Https https) {
+        if (services.stream().allMatch(service -> service.routes().isEmpty())) {
+            return NONE;
+        }
+        Sites sites = empty(https.settings());
+        Map<String, Id<Service>> ids = new HashMap<>();
+        services.forEach(service -> ids.put(service.name(), service.id()));
+        Map<String, List<Route>> guarded = guardedPaths(services, https.closed());
+        for (NetworkOrders.Balanced service : services) {
+            for (Route route : service.routes()) {
+                sites.add(service, route, RuleLines.of(route, guardedBeside(route, guarded), ids));
+            }
+            service.authPorts().forEach(port -> sites.addTarget(service, port, _ -> port));
+        }
+        for (Route route : https.closed()) {
+            route.keys()
+                    .forEach(key -> sites.routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false))));
+            sites.servers.put(CLOSED, List.of());
+        }
+        https.certificates().forEach(own -> sites.certificates.put(own.host(), own.pem()));
+        Stream.concat(Stream.of(Certificate.Order.TEST_TOKEN), https.tokens().stream())
+                .forEach(token -> {
+                    if (!(token + https.thumbprint()).matches("[\\w-]*")) {
+                        throw new IllegalArgumentException("a token or the thumbprint is not base64url");
+                    }
+                    sites.challenges.put(token, token + "." + https.thumbprint());
+                });
+        return sites;
+    }
+
+    /// By their host, and by the wildcard that covers it.
+    private static Map<String, List<Route>> guardedPaths(List<NetworkOrders.Balanced> services, List<Route> closed) {
+        Map<String, List<Route>> guarded = new HashMap<>();
+        Stream.concat(
+                        closed.stream(),
+                        services.stream().flatMap(own -> own.routes().stream()).filter(Route::isGuarded))
+                .filter(route -> !route.path().isEmpty())
+                .forEach(route -> Stream.of(route.host(), route.host().replaceFirst("^[^.]+", "*"))
+                        .distinct()
+                        .forEach(host -> guarded.computeIfAbsent(host, _ -> new ArrayList<>())
+                                .add(route)));
+        return guarded;
+    }
+
+    /// The keys of the guarded routes whose requests this one would get if their paths were spelt otherwise.
+    private static List<String> guardedBeside(Route route, Map<String, List<Route>> guarded) {
+        String own = route.keys().getFirst().substring(route.host().length());
+        return guarded.getOrDefault(route.host(), List.of()).stream()
+                .filter(other -> !other.equals(route))
+                .flatMap(other -> other.keys().stream()
+                        .filter(key -> key.startsWith(own, other.host().length())))
+                .toList();
+    }
+
+    private void add(NetworkOrders.Balanced service, Route route, RuleLines rules) {
+        addTarget(service, route.port(), task -> task.port(route));
+        route.keys().forEach(key -> routes.put(key, new Site(target(service.id(), route.port()), rules)));
+        for (RouteRule rule : route.rules()) {
+            if (rule instanceof RouteRule.Passwords own) {
+                passwords.put(RuleLines.digest(own.users()), own.users());
+            }
+        }
+    }
+
+    private void addTarget(NetworkOrders.Balanced service, int port, ToIntFunction<NetworkOrders.Backend> portOfTask) {
+        String target = target(service.id(), port);
+        if (service.awaitsTask()) {
+            awaited.add(target);
+        }
+        servers.computeIfAbsent(
+                target,
+                _ -> service.backends().stream()
+                        .map(task ->
+                                Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + portOfTask.applyAsInt(task))
+                        .toList());
+    }
+
+    /// The services that have routes, or judge the requests of others.
     static List<NetworkOrders.Balanced> routed(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .flatMap(overlay -> overlay.services().stream())
-                .filter(service -> !service.routes().isEmpty())
+                .filter(service ->
+                        !service.routes().isEmpty() || !service.authPorts().isEmpty())
                 .toList();
     }
 
@@ -83,6 +155,6 @@ record Sites(
     Sites withoutCertificates(Set<String> hosts) {
         Map<String, String> rest = new TreeMap<>(certificates);
         rest.keySet().removeAll(hosts);
-        return new Sites(targets, servers, awaited, rest, thumbprint);
+        return new Sites(routes, servers, awaited, rest, challenges, passwords, settings);
     }
 }

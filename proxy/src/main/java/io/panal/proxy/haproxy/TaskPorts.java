@@ -2,6 +2,7 @@ package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Route;
+import io.panal.core.model.RouteRule;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.dataplane.Dataplane;
@@ -10,11 +11,14 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds this node's ready tasks that do not listen on their routes' ports. Safe for concurrent use.
 ///
@@ -41,22 +45,37 @@ final class TaskPorts {
     synchronized Map<String, String> closed(NetworkOrders orders) {
         Map<String, String> closed = new TreeMap<>();
         Map<TaskPort, Optional<String>> reasons = new HashMap<>();
-        for (NetworkOrders.Balanced service : Sites.routed(orders)) {
+        List<NetworkOrders.Balanced> services = Sites.routed(orders);
+        for (NetworkOrders.Balanced service : services) {
             for (NetworkOrders.Backend task : service.backends()) {
                 if (dataplane.attached(id(task)).isEmpty()) {
                     continue;
                 }
+                IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
+                        new TaskPort(id(task), port),
+                        own -> listening.contains(own) ? Optional.empty() : why(task, port));
                 for (Route route : service.routes()) {
-                    reasons.computeIfAbsent(
-                                    new TaskPort(id(task), task.port(route)),
-                                    own -> listening.contains(own) ? Optional.empty() : why(task, own.port()))
-                            .ifPresent(why -> closed.putIfAbsent(route.name(), why));
+                    reason.apply(task.port(route)).ifPresent(why -> closed.putIfAbsent(route.name(), why));
+                }
+                for (int port : service.authPorts()) {
+                    reason.apply(port)
+                            .ifPresent(why -> asking(services, service.name(), port)
+                                    .forEach(route -> closed.putIfAbsent(route.name(), why)));
                 }
             }
         }
         reasons.values().removeIf(Optional::isPresent);
         listening = reasons.keySet();
         return closed;
+    }
+
+    private static Stream<Route> asking(List<NetworkOrders.Balanced> all, String service, int port) {
+        return all.stream()
+                .flatMap(own -> own.routes().stream())
+                .filter(route -> route.rules().stream()
+                        .anyMatch(rule -> rule instanceof RouteRule.ForwardAuth auth
+                                && auth.service().equals(service)
+                                && auth.port() == port));
     }
 
     private static String id(NetworkOrders.Backend task) {

@@ -55,7 +55,8 @@ class AcmeClientTest {
                         "https://localhost:%d/dir".formatted(port),
                         HttpsSettings.DIRECTORY_CA,
                         issuer.rootCertificate())),
-                issuer);
+                issuer,
+                Optional.empty());
     }
 
     private Process pebble(Path place, int port) throws Exception {
@@ -84,7 +85,7 @@ class AcmeClientTest {
         int port = FreePort.of("tcp");
         Process pebble = pebble(place, port);
         try (AcmeClient client = client(port)) {
-            Certificate.Order order = client.order(HOST, Optional.empty());
+            Certificate.Order order = client.order(HOST, Optional.empty(), Optional.empty());
             Certificate.Issued issued = client.complete(HOST, order);
             assertThat(client.complete(HOST, order)).as("by the next leader").isEqualTo(issued);
             Instant now = Instant.now();
@@ -96,8 +97,8 @@ class AcmeClientTest {
 
             assertThat(client.renewal(issued.renewing(first), now, 0.9).at().orElseThrow())
                     .isBefore(Instant.now());
-            Certificate.Order abandoned = client.order(HOST, Optional.of(issued));
-            Certificate.Order next = client.order(HOST, Optional.of(issued));
+            Certificate.Order abandoned = client.order(HOST, Optional.of(issued), Optional.empty());
+            Certificate.Order next = client.order(HOST, Optional.of(issued), Optional.empty());
             assertThat(next.url()).isNotEqualTo(abandoned.url());
             assertThat(client.complete(HOST, next).pem()).isNotEqualTo(issued.pem());
         } finally {
@@ -135,7 +136,8 @@ class AcmeClientTest {
         HttpsServer server = authority(HttpExchange::close);
         issuer = LocalAuthority.create(Instant.now());
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty())).hasMessageEndingWith("--directory-ca FILE");
+            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
+                    .hasMessageEndingWith("--directory-ca FILE");
         } finally {
             server.stop(0);
         }
@@ -153,7 +155,8 @@ class AcmeClientTest {
             exchange.close();
         });
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty())).hasStackTraceContaining(words);
+            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
+                    .hasStackTraceContaining(words);
         } finally {
             server.stop(0);
         }
@@ -177,7 +180,7 @@ class AcmeClientTest {
             exchange.close();
         });
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty()))
+            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
                     .hasMessageContainingAll(words, "not now")
                     .matches(failure -> failure instanceof AcmeClient.RefusedException == isCounted)
                     .matches(failure -> status != 429

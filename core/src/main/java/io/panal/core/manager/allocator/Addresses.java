@@ -2,6 +2,7 @@ package io.panal.core.manager.allocator;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.Network;
 import io.panal.core.store.Leases;
 import java.util.ArrayList;

@@ -15,14 +15,22 @@ import java.util.Optional;
 public final class Attachments {
     private Attachments() {}
 
-    /// The networks of a service's tasks: those in its spec, and the ingress network if it has a port there or a route.
+    /// The networks of a service's tasks: those in its spec, and the ingress network if it has a port there or
+    /// proxies need it.
     public static List<Id<Network>> wantedBy(Service service, View view) {
         List<Id<Network>> wanted = new ArrayList<>(namedBy(service.spec(), view));
         if (!service.spec().ingressPorts().isEmpty()
-                || !Routes.of(service.spec(), view).isEmpty()) {
+                || !Routes.of(service.spec(), view).isEmpty()
+                || (!Routes.authPorts(service.spec(), view).isEmpty() && !isOnHost(service.spec(), view))) {
             ingress(view).map(Network::id).filter(id -> !wanted.contains(id)).ifPresent(wanted::addFirst);
         }
         return wanted;
+    }
+
+    public static boolean isOnHost(ServiceSpec spec, View view) {
+        return spec.wantedNetworks().stream()
+                .flatMap(wanted -> resolved(wanted.target(), view).stream())
+                .anyMatch(network -> network.spec().driver().equals("host"));
     }
 
     /// The first network in the service's spec that does not exist.

@@ -1,6 +1,7 @@
 package io.panal.core.manager.allocator;
 
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.Network;
 import io.panal.core.model.Network.Allocation;
 import io.panal.core.model.Node;

@@ -106,7 +106,7 @@ final class FileControl {
         List<String> users = Stream.of(
                         turn.view().servicesWith(id).stream(),
                         backedUpTo(id, turn.view()),
-                        RouteControl.certifiedBy(id, turn.view()))
+                        RouteControl.naming(id, turn.view()))
                 .flatMap(services -> services)
                 .distinct()
                 .map(service -> service.spec().name())
@@ -119,6 +119,9 @@ final class FileControl {
                             name.get(),
                             users.size() == 1 ? "" : "s",
                             users.stream().collect(Collectors.joining(", "))));
+        }
+        if (kind.equals("secret") && turn.view().httpsSettings().secrets().contains(name.get())) {
+            return Answers.invalid("secret '%s' is in use by `panal route settings`".formatted(name.get()));
         }
         turn.delete(table, id);
         return Answers.done(id);

@@ -1,10 +1,10 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.allocator.Attachments;
-import io.panal.core.manager.allocator.Ipv6Subnet;
 import io.panal.core.manager.allocator.Pools;
 import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.model.Id;
+import io.panal.core.model.Ipv6Subnet;
 import io.panal.core.model.Network;
 import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.store.View;

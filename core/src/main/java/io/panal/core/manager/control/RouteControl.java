@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
@@ -17,6 +18,8 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,19 +49,44 @@ final class RouteControl {
         }
         return unreachable(spec, view)
                 .or(() -> portHolder(spec, self, view))
-                .or(() -> Routes.secretOf(spec, view)
-                        .filter(name -> view.secretNamed(name).isEmpty())
-                        .map(name -> "secret not found: %s; the label %s takes the name of a secret, not of a file"
-                                .formatted(name, Route.CERTIFICATE)))
+                .or(() -> misplacedLabel(spec))
+                .or(() -> wrongSecret(spec, view))
                 .or(() -> tooMany(routes.size(), self, view))
                 .or(() -> secondClaim(spec, self, view));
+    }
+
+    /// The route would open without that guard.
+    private static Optional<String> misplacedLabel(ServiceSpec spec) {
+        return spec.taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.labels().keySet().stream())
+                .filter(label ->
+                        label.startsWith(Route.LABEL + ".") && !spec.labels().containsKey(label))
+                .findFirst()
+                .map(label -> Route.MISPLACED.replace(Route.LABEL, Printable.line(label, 200)));
+    }
+
+    private static Optional<String> wrongSecret(ServiceSpec spec, View view) {
+        for (String label : Route.SECRET_LABELS) {
+            if (spec.labels().containsKey(label)
+                    && Routes.secret(label, spec, view).isEmpty()) {
+                return Optional.of("secret not found: %s; the label %s takes the name of a secret, not of a file"
+                        .formatted(spec.labels().get(label), label));
+            }
+        }
+        return Routes.secret(Route.USERS, spec, view).flatMap(secret -> {
+            RouteClaim served = Routes.served(spec, view);
+            Optional<String> why = Routes.users(spec, view).isEmpty()
+                    ? Optional.of("it has no users")
+                    : Optional.of(served.problem()).filter(_ -> served.routes().isEmpty());
+            return why.map(text -> "secret %s: %s".formatted(secret.spec().name(), text));
+        });
     }
 
     private static Optional<String> unreachable(ServiceSpec spec, View view) {
         if (view.ingress().isEmpty()) {
             return Optional.of("routes need the ingress network, but no ingress network is present");
         }
-        return ServiceChecks.isOnHost(spec, view)
+        return Attachments.isOnHost(spec, view)
                 ? Optional.of("a service on network host cannot have routes: its tasks have no address of their own")
                 : Optional.empty();
     }
@@ -120,7 +148,9 @@ final class RouteControl {
         claim.hosts()
                 .forEach(host ->
                         others(view.servicesClaiming(host), self).forEach(other -> neighbours.put(other.id(), other)));
-        Set<String> names = claim.routes().stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> keys = claim.routes().stream()
+                .flatMap(route -> route.keys().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
         Set<String> hosts = new TreeSet<>(claim.hosts());
         for (ServiceSpec other :
                 neighbours.values().stream().flatMap(RouteControl::specs).toList()) {
@@ -128,7 +158,7 @@ final class RouteControl {
                     && Routes.secretOf(other, view).isPresent()
                     && !Routes.secretOf(spec, view).equals(Routes.secretOf(other, view));
             for (Route route : Routes.of(other, view)) {
-                if (names.contains(route.name())) {
+                if (route.keys().stream().anyMatch(keys::contains)) {
                     return Optional.of(
                             "route %s is already in use by service '%s'".formatted(route.name(), other.name()));
                 }
@@ -146,20 +176,35 @@ final class RouteControl {
         if (spec.hasMisplacedRoutes()) {
             return List.of("the service gets no route: " + Route.MISPLACED);
         }
-        String problem = spec.routeClaim().under(view.httpsSettings()).problem();
-        return problem.isEmpty() ? List.of() : List.of("the service gets no route: " + problem);
+        RouteClaim served = Routes.served(spec, view);
+        List<String> warnings = new ArrayList<>();
+        // A missing auth service may be the next service of the same stack.
+        if (served.routes().isEmpty() && !served.problem().isEmpty()) {
+            warnings.add("the service gets no route: " + served.problem());
+        }
+        if (!spec.ports().isEmpty() && served.routes().stream().anyMatch(Route::isGuarded)) {
+            warnings.add("the guards of a route do not cover the service's published ports");
+        }
+        return warnings;
     }
 
     /// Why the swarm may not have these settings: with Traefik's labels, existing services get routes.
     static Optional<String> refusal(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
-        if (settings.refusal().isPresent()
+        HttpsSettings former = turn.view().httpsSettings();
+        Optional<String> wrong = settings.refusal()
+                .or(() -> settings.secrets().stream()
+                        .filter(name -> turn.view().secretNamed(name).isEmpty())
+                        .findFirst()
+                        .map("secret not found: %s"::formatted));
+        if (wrong.isPresent()
                 || !settings.readsTraefikLabels()
-                || turn.view().httpsSettings().readsTraefikLabels()) {
-            return settings.refusal();
+                || (former.readsTraefikLabels() && former.traefikEntryPoints().equals(settings.traefikEntryPoints()))) {
+            return wrong;
         }
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
         return then.servicesClaimingRoutes().stream()
+                .filter(service -> !Routes.of(service.spec(), then).isEmpty())
                 .flatMap(service -> refusal(service.spec(), service.id(), then)
                         .map(why -> "cannot read Traefik's labels of service '%s': %s"
                                 .formatted(service.spec().name(), why))
@@ -167,11 +212,12 @@ final class RouteControl {
                 .findFirst();
     }
 
-    /// The services whose certificate is in a secret.
-    static Stream<Service> certifiedBy(Id<?> secret, View view) {
+    /// The services whose certificate or passwords are in a secret.
+    static Stream<Service> naming(Id<?> secret, View view) {
         return view.servicesClaimingRoutes().stream()
                 .filter(service -> specs(service)
-                        .flatMap(spec -> Routes.secretOf(spec, view).flatMap(view::secretNamed).stream())
+                        .flatMap(spec -> Route.SECRET_LABELS.stream()
+                                .flatMap(label -> Routes.secret(label, spec, view).stream()))
                         .anyMatch(own -> own.id().equals(secret)));
     }
 

@@ -82,7 +82,7 @@ final class ServiceChecks {
     /// A task in the host's network has no address of its own, so neither published ports nor other networks can
     /// lead to it.
     private static Optional<Answer> hostAlone(ServiceSpec spec, View view) {
-        boolean onHost = isOnHost(spec, view);
+        boolean onHost = Attachments.isOnHost(spec, view);
         if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
             return invalid("a service on network host cannot publish a port on one address: its program chooses where"
                     + " it listens");
@@ -138,11 +138,5 @@ final class ServiceChecks {
                 .flatMap(kept -> FileTemplate.missing(kept.data(), container))
                 .flatMap(missing -> invalid("expanding %s failed: %s not found: add it to the service too"
                         .formatted(wanted.name(), missing.replace(" ", " target "))));
-    }
-
-    static boolean isOnHost(ServiceSpec spec, View view) {
-        return spec.wantedNetworks().stream()
-                .flatMap(wanted -> Attachments.resolved(wanted.target(), view).stream())
-                .anyMatch(network -> network.spec().driver().equals("host"));
     }
 }

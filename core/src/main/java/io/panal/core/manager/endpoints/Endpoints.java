@@ -80,8 +80,17 @@ public final class Endpoints {
                             .map(issued -> new NetworkOrders.Served(host, issued.pem()))
                             .stream())
                     .toList();
+            List<String> tokens = view.certificates().all().stream()
+                    .flatMap(own -> own.order().stream())
+                    .map(Certificate.Order::token)
+                    .filter(token -> !token.isEmpty())
+                    .toList();
             https = Optional.of(new NetworkOrders.Https(
-                    view.issuer().map(Issuer::thumbprint).orElse(""), served, Routes.closed(view)));
+                    view.issuer().map(Issuer::thumbprint).orElse(""),
+                    served,
+                    Routes.closed(view),
+                    tokens,
+                    view.httpsSettings().ofProxies()));
         }
         return https.get();
     }

@@ -248,7 +248,11 @@ final class Mesh {
                                     others(service, task, view),
                                     network.spec().ingress()
                                             ? RoutedTasks.formerRoutes(service, task, view)
-                                            : List.of())));
+                                            : List.of(),
+                                    attachment(task.networksAttachments())
+                                                    .filter(Task.Attachment::forRoutes)
+                                                    .isPresent()
+                                            && !service.spec().ingressPorts().isEmpty())));
         }
         return Optional.of(new Member(
                 node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
@@ -265,8 +269,12 @@ final class Mesh {
     private Optional<Balanced> balanced(Id<Service> id, View view) {
         return view.services()
                 .find(id)
-                .map(service ->
-                        balanced(service, network.spec().ingress() ? Routes.of(service.spec(), view) : List.of(), view))
+                .map(service -> balanced(
+                        service,
+                        network.spec().ingress()
+                                ? Routes.served(service.spec(), view).routes()
+                                : List.of(),
+                        view))
                 .filter(own -> backends.containsKey(id)
                         || !own.vip().isEmpty()
                         || !own.routes().isEmpty());
@@ -287,8 +295,11 @@ final class Mesh {
                         .toList()
                 : List.of();
         List<String> aliases = Attachments.aliases(service.spec(), network);
-        boolean awaitsTask = !routes.isEmpty() && ready.isEmpty() && RoutedTasks.isReplacing(service, view);
-        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports, routes, awaitsTask);
+        List<Integer> authPorts = network.spec().ingress() ? Routes.authPorts(service.spec(), view) : List.of();
+        boolean awaitsTask =
+                !(routes.isEmpty() && authPorts.isEmpty()) && ready.isEmpty() && RoutedTasks.isReplacing(service, view);
+        return new Balanced(
+                service.id(), service.spec().name(), aliases, vip, ready, ports, routes, authPorts, awaitsTask);
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.

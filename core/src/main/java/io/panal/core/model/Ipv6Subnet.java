@@ -1,4 +1,4 @@
-package io.panal.core.manager.allocator;
+package io.panal.core.model;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,29 @@
+package io.panal.core.model;
+
+import java.util.stream.Stream;
+
+/// How the routes of one service find another service. The state has an index of these.
+public enum RouteLink {
+    /// The names of the middlewares that it defines.
+    DEFINES,
+    /// The names of the auth services in its labels.
+    ASKS,
+    /// Its name, and its aliases in networks.
+    IS_CALLED,
+    /// The [Route#keys] of its routers of Traefik.
+    COVERS;
+
+    public Stream<String> namesOf(ServiceSpec spec) {
+        return switch (this) {
+            case DEFINES -> TraefikMiddleware.allOf(spec.labels()).keySet().stream();
+            case ASKS -> RouteClaim.authServices(spec.labels(), true).stream().map(RouteRule.ForwardAuth::service);
+            case IS_CALLED ->
+                Stream.concat(
+                        Stream.of(spec.name()), spec.wantedNetworks().stream().flatMap(own -> own.aliases().stream()));
+            case COVERS ->
+                spec.routeClaim().routers().stream()
+                        .flatMap(router -> router.routes().stream())
+                        .flatMap(route -> route.keys().stream());
+        };
+    }
+}

@@ -1,0 +1,206 @@
+package io.panal.core.model;
+
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Durations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A middleware in a service's labels. Its options and their defaults are those of Traefik 3.7's reference.
+///
+/// @param options by their names in lower case, such as `basicauth.users`
+public record TraefikMiddleware(Map<String, String> options) {
+    private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
+    /// `NAME=VALUE` of all that [#rules] does, or that asks for what Panal always does.
+    private static final Pattern UNDERSTOOD = Pattern.compile("""
+            (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
+                   | basicauth\\.(users|realm|removeheader|headerfield)
+                   | forwardauth\\.(address|trustforwardheader|authresponseheaders|maxresponsebodysize)
+                   | stripprefix\\.(prefixes|forceslash) | redirectregex\\.(regex|replacement|permanent)
+                   | redirectscheme\\.permanent | compress\\.(excludedcontenttypes|minresponsebodybytes|encodings)
+                   | headers\\.( custom(request|response)headers\\.[^=]+ | sts(seconds|includesubdomains|preload)
+                              | forcestsheader | framedeny | customframeoptionsvalue | contenttypenosniff
+                              | browserxssfilter | custombrowserxssvalue | contentsecuritypolicy(reportonly)?
+                              | (referrer|permissions|feature)policy | hostsproxyheaders
+                              | ssl(redirect|temporaryredirect|host|proxyheaders\\.[^=]+) )
+                   ) = .*
+            | redirectscheme\\.( scheme=https | port=443 ) | compress=true
+            | ( ip(allow|white)list | ratelimit\\.sourcecriterion )\\.ipstrategy\\.depth=1""");
+    /// Each is the name of an option too, without its hyphens.
+    private static final List<String> POLICIES = List.of(
+            "Content-Security-Policy",
+            "Content-Security-Policy-Report-Only",
+            "Referrer-Policy",
+            "Permissions-Policy",
+            "Feature-Policy");
+    /// A scheme, a literal host or its beginning, and one group for the rest.
+    private static final Pattern OF_HOST = Pattern.compile(
+            "\\^?http(s\\??)?://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
+
+    /// By their names in lower case; empty unless Traefik reads the service's labels.
+    public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
+        Map<String, TraefikMiddleware> all = new TreeMap<>();
+        if (TraefikLabels.isEnabled(labels)) {
+            labels.forEach((name, value) -> {
+                Matcher parts = LABEL.matcher(name.toLowerCase(Locale.ROOT));
+                if (parts.matches()) {
+                    all.computeIfAbsent(parts.group(1), _ -> new TraefikMiddleware(new TreeMap<>()))
+                            .options()
+                            .put(parts.group(2), value.strip());
+                }
+            });
+        }
+        return all;
+    }
+
+    static List<String> names(String list) {
+        return Route.list(list.toLowerCase(Locale.ROOT)).stream()
+                .map(TraefikLabels::local)
+                .toList();
+    }
+
+    /// The members of a chain.
+    public List<String> members() {
+        return names(text("chain.middlewares"));
+    }
+
+    Optional<String> authAddress() {
+        return Optional.ofNullable(options.get("forwardauth.address"));
+    }
+
+    /// What it does to the requests for one host.
+    ///
+    /// @throws IllegalArgumentException with a message for the user
+    public List<RouteRule> rules(String host, HttpsSettings settings) {
+        NavigableSet<String> types = new TreeSet<>();
+        options.forEach((name, value) -> {
+            if (!UNDERSTOOD.matcher(name + "=" + value).matches() || name.contains("=")) {
+                throw new IllegalArgumentException("Panal does not understand its option " + Route.quoted(name));
+            }
+            if (name.endsWith(".depth") && settings.trustedProxies().isEmpty()) {
+                throw new IllegalArgumentException("it expects a proxy before it: name that with --trusted-proxies");
+            }
+            types.add(name.split("\\.", -1)[0]);
+        });
+        if (types.size() > 1) {
+            throw new IllegalArgumentException("it has several types: " + String.join(", ", types));
+        }
+        return switch (types.first()) {
+            case "ipallowlist", "ipwhitelist" ->
+                List.of(new RouteRule.Allow(Route.list(text(types.first() + ".sourcerange"))));
+            case "ratelimit" -> rateLimit();
+            case "basicauth" -> passwords();
+            case "forwardauth" ->
+                List.of(RouteRule.ForwardAuth.parse(
+                        text("forwardauth.address"), Route.list(text("forwardauth.authresponseheaders"))));
+            case "stripprefix" -> List.of(new RouteRule.StripPrefix(Route.list(text("stripprefix.prefixes"))));
+            case "redirectregex" -> redirect(host);
+            case "headers" -> headers();
+            case "compress" -> List.of(new RouteRule.Compress());
+            case "chain", "redirectscheme" -> List.of();
+            default -> throw new IllegalStateException("no rules for " + types);
+        };
+    }
+
+    private List<RouteRule> rateLimit() {
+        String written = options.getOrDefault("ratelimit.period", "1");
+        Duration period = Durations.parse(written.matches("[0-9]+") ? written + "s" : written)
+                .orElseThrow(() -> new IllegalArgumentException("its period is no duration"));
+        int average = number("ratelimit.average");
+        return average == 0
+                ? List.of()
+                : List.of(new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, number("ratelimit.burst"))));
+    }
+
+    private List<RouteRule> passwords() {
+        var check = new RouteRule.Passwords(
+                Route.list(text("basicauth.users")),
+                options.getOrDefault("basicauth.realm", "traefik"),
+                text("basicauth.headerfield"));
+        return isOn("basicauth.removeheader")
+                ? List.of(check, new RouteRule.RequestHeader("Authorization", ""))
+                : List.of(check);
+    }
+
+    /// Tries the expression on one address of the host. Its form makes sure that all others fare alike.
+    private List<RouteRule> redirect(String host) {
+        String regex = text("redirectregex.regex").replace("\\/", "/");
+        String replacement = text("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
+        if (OF_HOST.matcher(regex).matches()) {
+            Matcher match = Pattern.compile(regex).matcher("https://" + host + "/PATH");
+            if (!match.matches()) {
+                return List.of();
+            }
+            String target = replacement.replace("$" + match.groupCount(), match.group(match.groupCount()));
+            Matcher other = Pattern.compile("https://([a-z0-9.-]+)/PATH").matcher(target);
+            if (other.matches()) {
+                return other.group(1).equals(host)
+                        ? List.of()
+                        : List.of(new RouteRule.Redirect(other.group(1), isOn("redirectregex.permanent") ? 301 : 302));
+            }
+        }
+        throw new IllegalArgumentException("Panal understands only redirects from one host to another");
+    }
+
+    private List<RouteRule> headers() {
+        List<RouteRule> rules = new ArrayList<>();
+        BiConsumer<String, String> respond = (name, value) -> {
+            if (!value.isEmpty()) {
+                rules.add(new RouteRule.ResponseHeader(name, value));
+            }
+        };
+        POLICIES.forEach(name ->
+                respond.accept(name, text("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
+        respond.accept(
+                "X-Frame-Options", options.getOrDefault("headers.customframeoptionsvalue", ifOn("framedeny", "DENY")));
+        respond.accept(
+                "X-XSS-Protection",
+                options.getOrDefault("headers.custombrowserxssvalue", ifOn("browserxssfilter", "1; mode=block")));
+        respond.accept("X-Content-Type-Options", ifOn("contenttypenosniff", "nosniff"));
+        if (number("headers.stsseconds") > 0) {
+            respond.accept(
+                    "Strict-Transport-Security",
+                    "max-age=" + number("headers.stsseconds") + ifOn("stsincludesubdomains", "; includeSubDomains")
+                            + ifOn("stspreload", "; preload"));
+        }
+        options.forEach((option, value) -> {
+            String[] parts = option.split("\\.", 3);
+            if (parts[1].equals("customrequestheaders")) {
+                rules.add(new RouteRule.RequestHeader(parts[2], value));
+            } else if (parts[1].equals("customresponseheaders")) {
+                rules.add(new RouteRule.ResponseHeader(parts[2], value));
+            }
+        });
+        return rules;
+    }
+
+    private String ifOn(String option, String value) {
+        return isOn("headers." + option) ? value : "";
+    }
+
+    private String text(String option) {
+        return options.getOrDefault(option, "");
+    }
+
+    private boolean isOn(String option) {
+        return Booleans.parse(options.getOrDefault(option, "false"))
+                .orElseThrow(() ->
+                        new IllegalArgumentException("its option %s is neither true nor false".formatted(option)));
+    }
+
+    private int number(String option) {
+        if (!text(option).matches("[0-9]{0,9}")) {
+            throw new IllegalArgumentException("its option %s is no number".formatted(option));
+        }
+        return Integer.parseInt("0" + text(option));
+    }
+}

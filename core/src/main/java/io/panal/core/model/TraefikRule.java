@@ -1,0 +1,115 @@
+package io.panal.core.model;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// Reads the rule of a router of Traefik 2 or 3: matchers with `&&`, `||`, `!` and brackets.
+///
+/// A matcher that Panal does not know counts as true, so the routes still say what the rule may cover.
+final class TraefikRule {
+    private static final Pattern TOKEN = Pattern.compile("`[^`]*+`|\"[^\"\\\\]*+\"|\\w++|&&|\\|\\||\\S");
+    private static final int DEPTH_MAX = 20;
+    private static final int MATCHES_MAX = 200;
+
+    /// Empty parts match all.
+    private record Match(String host, String path) {
+        static final List<Match> ALL = List.of(new Match("", ""));
+    }
+
+    private final Deque<String> tokens = new ArrayDeque<>();
+    private final List<Route> routes = new ArrayList<>();
+    private boolean isUnderstood = true;
+
+    TraefikRule(String text, int port) {
+        TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
+        for (Match match : any(0)) {
+            try {
+                routes.add(Route.written(match.host(), match.path(), port));
+            } catch (IllegalArgumentException _) {
+                isUnderstood = false;
+            }
+        }
+        isUnderstood &= tokens.isEmpty() && !routes.isEmpty();
+    }
+
+    List<Route> routes() {
+        return List.copyOf(routes);
+    }
+
+    /// Whether the routes cover exactly what the rule does.
+    boolean isUnderstood() {
+        return isUnderstood;
+    }
+
+    private List<Match> any(int depth) {
+        List<Match> matches = new ArrayList<>(all(depth));
+        while (matches.size() < MATCHES_MAX && take("||")) {
+            matches.addAll(all(depth));
+        }
+        return matches;
+    }
+
+    private List<Match> all(int depth) {
+        List<Match> matches = term(depth);
+        while (take("&&")) {
+            List<Match> others = term(depth);
+            matches = (long) matches.size() * others.size() > MATCHES_MAX
+                    ? unknown()
+                    : matches.stream()
+                            .flatMap(one -> others.stream()
+                                    .map(other ->
+                                            new Match(only(one.host(), other.host()), only(one.path(), other.path()))))
+                            .toList();
+        }
+        return matches;
+    }
+
+    private String only(String one, String other) {
+        isUnderstood &= one.isEmpty() || other.isEmpty();
+        return one.isEmpty() ? other : one;
+    }
+
+    private List<Match> term(int depth) {
+        if (depth > DEPTH_MAX || tokens.isEmpty()) {
+            return unknown();
+        }
+        if (take("!")) {
+            var _ = term(depth + 1);
+            return unknown();
+        }
+        List<Match> matches = take("(") ? any(depth + 1) : matcher(tokens.remove());
+        isUnderstood &= take(")");
+        return matches;
+    }
+
+    private List<Match> matcher(String name) {
+        List<Match> matches = new ArrayList<>();
+        for (boolean hasMore = take("(");
+                hasMore && !tokens.isEmpty() && matches.size() < MATCHES_MAX;
+                hasMore = take(",")) {
+            String quoted = tokens.remove();
+            String value = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
+            matches.addAll(
+                    switch (value.isEmpty() || value.contains("*") ? "" : name.toLowerCase(Locale.ROOT)) {
+                        case "host" -> List.of(new Match(value, ""));
+                        case "path" -> List.of(new Match("", value + "$"));
+                        case "pathprefix" -> List.of(new Match("", value.equals("/") ? "" : value + "*"));
+                        default -> unknown();
+                    });
+        }
+        return matches.isEmpty() ? unknown() : matches;
+    }
+
+    private List<Match> unknown() {
+        isUnderstood = false;
+        return Match.ALL;
+    }
+
+    private boolean take(String token) {
+        return token.equals(tokens.peek()) && tokens.remove(token);
+    }
+}

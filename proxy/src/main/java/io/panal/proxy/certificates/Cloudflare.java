@@ -1,0 +1,141 @@
+package io.panal.proxy.certificates;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Certificate;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.WebClient;
+import io.panal.kernel.time.Deadline;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.xbill.DNS.Name;
+import tools.jackson.databind.JsonNode;
+
+/// Cloudflare's API, version 4: `/zones` and `/zones/ID/dns_records`.
+final class Cloudflare implements DnsProvider {
+    static final String TOKEN = "CF_DNS_API_TOKEN";
+
+    private static final String BASE = "CLOUDFLARE_BASE_URL";
+    private static final String RESOLVER = "DNS_RESOLVER";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int ANSWER_BYTES_MAX = 256 << 10;
+
+    private final String token;
+    private final URI base;
+    private final Optional<InetSocketAddress> server;
+
+    Cloudflare(Credentials credentials) throws IOException {
+        token = credentials.require(TOKEN, "[\\w-]+", "a token, without quotes");
+        base = URI.create(
+                credentials.find(BASE).isEmpty()
+                        ? "https://api.cloudflare.com/client/v4"
+                        : credentials.require(BASE, "https?://\\S*[^/]", "a URL without a slash at its end"));
+        server = credentials.find(RESOLVER).isEmpty() ? Optional.empty() : Optional.of(credentials.server(RESOLVER));
+    }
+
+    @Override
+    public Optional<InetSocketAddress> server() {
+        return server;
+    }
+
+    @Override
+    public void add(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException {
+        String records = records(zone);
+        if (ids(records, record).isEmpty()) {
+            var _ = call(
+                    "POST",
+                    records,
+                    Map.of(
+                            "type",
+                            "TXT",
+                            "name",
+                            name(record),
+                            "content",
+                            "\"" + record.value() + "\"",
+                            "ttl",
+                            TTL_SECONDS));
+        }
+    }
+
+    @Override
+    public void remove(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException {
+        String records = records(zone);
+        for (String id : ids(records, record)) {
+            var _ = call("DELETE", records + "/" + id, Map.of());
+        }
+    }
+
+    private static String name(Certificate.TxtRecord record) {
+        return record.name().substring(0, record.name().length() - 1);
+    }
+
+    private String records(Name zone) throws IOException, InterruptedException {
+        String id = id(call("GET", "/zones?name=" + URLEncoder.encode(zone.toString(true), UTF_8), Map.of())
+                .path(0));
+        if (id.isEmpty()) {
+            throw new IOException("Cloudflare shows this token no zone %s: give it the rights Zone:Read and DNS:Edit"
+                    .formatted(zone.toString(true)));
+        }
+        return "/zones/%s/dns_records".formatted(id);
+    }
+
+    private List<String> ids(String records, Certificate.TxtRecord record) throws IOException, InterruptedException {
+        return call("GET", records + "?type=TXT&name=" + URLEncoder.encode(name(record), UTF_8), Map.of())
+                .valueStream()
+                .filter(found ->
+                        found.path("content").asString("").replace("\"", "").equals(record.value()))
+                .map(Cloudflare::id)
+                .toList();
+    }
+
+    private static String id(JsonNode object) {
+        return URLEncoder.encode(object.path("id").asString(""), UTF_8);
+    }
+
+    /// @return the answer's `result`
+    private JsonNode call(String method, String path, Map<String, ?> body) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(TIMEOUT);
+        // The whole body arrives within the time limit.
+        HttpResponse.BodyHandler<InputStream> whole = HttpResponse.BodyHandlers.limiting(
+                _ -> HttpResponse.BodySubscribers.mapping(
+                        HttpResponse.BodySubscribers.ofByteArray(), ByteArrayInputStream::new),
+                ANSWER_BYTES_MAX);
+        JsonNode answer;
+        try (var web = new WebClient(Outside.ofProcess(), TIMEOUT)) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
+                    .header("Authorization", "Bearer " + token)
+                    .header("Content-Type", "application/json")
+                    .method(
+                            method,
+                            body.isEmpty()
+                                    ? HttpRequest.BodyPublishers.noBody()
+                                    : HttpRequest.BodyPublishers.ofByteArray(Codec.JSON.write(body)))
+                    .build();
+            answer = Codec.JSON.parse(web.send(request, WebClient.Trust.SYSTEM, whole, end::isOver)
+                    .body()
+                    .readAllBytes());
+        } catch (IOException | Codec.Malformed | IllegalArgumentException failed) {
+            throw new IOException(
+                    "Cloudflare's API does not answer: "
+                            + Objects.requireNonNullElse(failed.getMessage(), "no connection"),
+                    failed);
+        }
+        if (!answer.path("success").asBoolean(false)) {
+            throw new IOException("Cloudflare refuses: "
+                    + answer.path("errors").path(0).path("message").asString("it gives no reason"));
+        }
+        return answer.path("result");
+    }
+}

@@ -1,0 +1,100 @@
+package io.panal.proxy.certificates;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.model.Certificate;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.xbill.DNS.Name;
+
+/// Publishes and removes the records of DNS-01 (RFC 8555, 8.4).
+///
+/// @param providers by the zones in the settings
+record DnsChallenges(Map<String, DnsProvider> providers) {
+    private static final System.Logger LOG = System.getLogger(DnsChallenges.class.getName());
+    private static final Duration SPREADING = Duration.ofMinutes(3);
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+    static DnsChallenges of(View view) throws IOException {
+        Map<String, DnsProvider> providers = new TreeMap<>();
+        for (var zone : view.httpsSettings().dnsSecrets().entrySet()) {
+            providers.put(zone.getKey(), DnsProvider.of(Credentials.of(zone.getValue(), view)));
+        }
+        return new DnsChallenges(providers);
+    }
+
+    /// Where a host's record belongs. A CNAME may lead from any provider's zone into one of these.
+    ///
+    /// @return a record without its value; empty if the host must use HTTP-01
+    Optional<Certificate.TxtRecord> placeOf(String host) throws IOException {
+        if (providers.isEmpty()) {
+            return Optional.empty();
+        }
+        Name name = Name.fromString("_acme-challenge." + host.replace("*.", ""), Name.root);
+        DnsProvider asked = zoneOf(name)
+                .map(providers::get)
+                .orElse(providers.values().iterator().next());
+        Name target = new DnsLookups(asked.server()).canonical(name);
+        // A wildcard CNAME, as to a dynamic address, gives way to a record of the name itself.
+        Name place = zoneOf(target).isPresent() ? target : name;
+        if (zoneOf(place).isEmpty() && host.startsWith("*.")) {
+            throw new IOException("a wildcard needs its zone: panal route settings --dns ZONE=SECRET");
+        }
+        return zoneOf(place).map(zone -> new Certificate.TxtRecord(place.toString(), "", zone));
+    }
+
+    private Optional<String> zoneOf(Name name) {
+        return providers.keySet().stream()
+                .filter(zone -> name.subdomain(Name.fromConstantString(zone + ".")))
+                .max(Comparator.comparingInt(String::length));
+    }
+
+    /// Returns when the zone's name servers have it, because the authority may ask any.
+    void publish(Certificate.TxtRecord record) throws IOException, InterruptedException {
+        DnsProvider provider = provider(record);
+        var lookups = new DnsLookups(provider.server());
+        Name zone = zone(record, lookups);
+        provider.add(zone, record);
+        Deadline end = Deadline.after(SPREADING);
+        for (InetSocketAddress server : lookups.serversOf(zone)) {
+            while (DnsLookups.lacks(server, record)) {
+                if (end.isOver()) {
+                    throw new IOException("the name server %s still lacks the record %s after %d minutes"
+                            .formatted(server.getHostString(), record.name(), SPREADING.toMinutes()));
+                }
+                Thread.sleep(LOOK_AGAIN);
+            }
+        }
+    }
+
+    /// A record that stays does no harm, so a failure does not cost the certificate.
+    void remove(Certificate.TxtRecord record) throws InterruptedException {
+        try {
+            DnsProvider provider = provider(record);
+            provider.remove(zone(record, new DnsLookups(provider.server())), record);
+        } catch (IOException failed) {
+            LOG.log(
+                    WARNING,
+                    () -> "could not remove a TXT record name=%s reason=%s"
+                            .formatted(record.name(), Printable.line(String.valueOf(failed.getMessage()))));
+        }
+    }
+
+    /// The settings may name only a part of a zone.
+    private static Name zone(Certificate.TxtRecord record, DnsLookups lookups) throws IOException {
+        return lookups.zoneOf(Name.fromString(record.zone(), Name.root));
+    }
+
+    private DnsProvider provider(Certificate.TxtRecord record) throws IOException {
+        return Optional.ofNullable(providers.get(record.zone()))
+                .orElseThrow(() -> new IOException("the settings no longer have the zone " + record.zone()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.panal.proxy.certificates;
+
+import io.panal.core.model.Certificate;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.ExtendedResolver;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.NSRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Resolver;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.Type;
+
+/// The questions to DNS that a challenge needs.
+///
+/// @param first see [DnsProvider#server]
+record DnsLookups(Optional<InetSocketAddress> first) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int ALIASES_MAX = 8;
+
+    static Resolver resolver(InetSocketAddress server) throws IOException {
+        var resolver = new SimpleResolver(resolved(server));
+        resolver.setTimeout(TIMEOUT);
+        return resolver;
+    }
+
+    private static InetSocketAddress resolved(InetSocketAddress server) throws IOException {
+        return server.isUnresolved()
+                ? new InetSocketAddress(InetAddress.getByName(server.getHostString()), server.getPort())
+                : server;
+    }
+
+    /// @return empty without an answer
+    static Optional<Message> send(Resolver resolver, Message question) {
+        try {
+            return Optional.of(resolver.send(question));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// @return empty also if the server does not know, or refers to another
+    private static Optional<Message> ask(Resolver resolver, Name name, int type) {
+        return send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, type, DClass.IN)))
+                .filter(answer -> answer.getRcode() == Rcode.NOERROR || answer.getRcode() == Rcode.NXDOMAIN)
+                .filter(answer -> answer.getHeader().getFlag(Flags.AA)
+                        || answer.getHeader().getFlag(Flags.RA));
+    }
+
+    private Optional<Message> ask(Name name, int type) throws IOException {
+        Optional<Message> answer = first.isEmpty() ? Optional.empty() : ask(resolver(first.get()), name, type);
+        return answer.or(() -> ask(new ExtendedResolver(), name, type));
+    }
+
+    private static <T> List<T> records(Optional<Message> answer, Class<T> type) {
+        return answer.stream()
+                .flatMap(own -> own.getSection(Section.ANSWER).stream())
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /// Where its CNAME records lead.
+    Name canonical(Name name) throws IOException {
+        Name last = name;
+        for (int count = 0; count < ALIASES_MAX; count++) {
+            List<CNAMERecord> aliases = records(ask(last, Type.CNAME), CNAMERecord.class);
+            if (aliases.isEmpty()) {
+                return last;
+            }
+            last = aliases.getFirst().getTarget();
+        }
+        throw new IOException("the CNAME records of %s form a circle".formatted(name));
+    }
+
+    /// An answer without a record names the zone too (RFC 2308, 3).
+    Name zoneOf(Name name) throws IOException {
+        return ask(name, Type.SOA).stream()
+                .flatMap(answer -> Stream.concat(
+                        answer.getSection(Section.ANSWER).stream(), answer.getSection(Section.AUTHORITY).stream()))
+                .filter(record -> record.getType() == Type.SOA)
+                .map(record -> record.getName())
+                .findFirst()
+                .orElseThrow(() -> new IOException("no name server answers for " + name.toString(true)));
+    }
+
+    /// One address of each of the zone's name servers, and [#first].
+    List<InetSocketAddress> serversOf(Name zone) throws IOException {
+        List<InetSocketAddress> servers = new ArrayList<>();
+        if (first.isPresent()) {
+            servers.add(resolved(first.get()));
+        }
+        for (NSRecord server : records(ask(zone, Type.NS), NSRecord.class)) {
+            Stream.concat(
+                            records(ask(server.getTarget(), Type.A), ARecord.class).stream()
+                                    .map(ARecord::getAddress),
+                            records(ask(server.getTarget(), Type.AAAA), AAAARecord.class).stream()
+                                    .map(AAAARecord::getAddress))
+                    .findFirst()
+                    .filter(address -> servers.stream().noneMatch(known -> address.equals(known.getAddress())))
+                    .ifPresent(address -> servers.add(new InetSocketAddress(address, SimpleResolver.DEFAULT_PORT)));
+        }
+        return servers;
+    }
+
+    /// Whether a server answers with authority, and without this record. The authority passes over a silent one
+    /// too.
+    static boolean lacks(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
+        Optional<Message> answer = ask(resolver(server), Name.fromString(record.name()), Type.TXT)
+                .filter(own -> own.getHeader().getFlag(Flags.AA));
+        return answer.isPresent()
+                && records(answer, TXTRecord.class).stream()
+                        .noneMatch(own -> own.getStrings().contains(record.value()));
+    }
+}

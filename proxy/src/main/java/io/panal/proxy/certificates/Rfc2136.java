@@ -1,0 +1,69 @@
+package io.panal.proxy.certificates;
+
+import io.panal.core.model.Certificate;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Resolver;
+import org.xbill.DNS.TSIG;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.Update;
+
+/// Dynamic updates (RFC 2136), signed with TSIG.
+final class Rfc2136 implements DnsProvider {
+    static final String SERVER = "RFC2136_NAMESERVER";
+
+    private final InetSocketAddress server;
+    private final TSIG key;
+
+    Rfc2136(Credentials credentials) throws IOException {
+        server = credentials.server(SERVER);
+        key = new TSIG(
+                Name.fromString(credentials.find("RFC2136_TSIG_ALGORITHM").orElse("hmac-sha256"), Name.root),
+                credentials.require("RFC2136_TSIG_KEY", "[\\w.-]+", "the key's name"),
+                credentials.require("RFC2136_TSIG_SECRET", "[A-Za-z0-9+/]+=*", "the key in base 64"));
+    }
+
+    @Override
+    public Optional<InetSocketAddress> server() {
+        return Optional.of(server);
+    }
+
+    @Override
+    public void add(Name zone, Certificate.TxtRecord record) throws IOException {
+        var update = new Update(zone);
+        update.add(txt(record));
+        send(update);
+    }
+
+    @Override
+    public void remove(Name zone, Certificate.TxtRecord record) throws IOException {
+        var update = new Update(zone);
+        update.delete(txt(record));
+        send(update);
+    }
+
+    private static TXTRecord txt(Certificate.TxtRecord record) throws IOException {
+        return new TXTRecord(Name.fromString(record.name()), DClass.IN, TTL_SECONDS, record.value());
+    }
+
+    private void send(Update update) throws IOException {
+        Resolver resolver = DnsLookups.resolver(server);
+        resolver.setTSIGKey(key);
+        Message answer = DnsLookups.send(resolver, update)
+                .orElseThrow(
+                        () -> new IOException("the name server %s does not answer".formatted(server.getHostString())));
+        if (answer.getRcode() != Rcode.NOERROR) {
+            throw new IOException(
+                    "%s refuses to change %s (%s): check the key's name, algorithm and rights, and the clocks"
+                            .formatted(
+                                    server.getHostString(),
+                                    update.getQuestion().getName(),
+                                    Rcode.string(answer.getRcode())));
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.panal.proxy.haproxy;
+
+import static java.lang.System.Logger.Level.WARNING;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.kernel.system.LastingThreads;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.commons.codec.digest.Crypt;
+import org.apache.commons.codec.digest.DigestUtils;
+import org.apache.commons.codec.digest.Md5Crypt;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
+
+/// Checks passwords for `routes.lua`, which remembers the answers. HAProxy itself does not know htpasswd's default
+/// hash, and would stop all routes of a thread for each bcrypt.
+///
+/// A question is the line `DIGEST LOGIN`, with the login in base 64 as in the header. The answer is `right USER`
+/// or `wrong`; any other leaves the request undecided. One thread answers, so hashes take at most one core.
+final class PasswordChecker {
+    private static final System.Logger LOG = System.getLogger(PasswordChecker.class.getName());
+    private static final int QUEUE = 128;
+    private static final int QUESTION_BYTES_MAX = 1024;
+    /// Also htpasswd's limit. The time of SHA-crypt grows with the length.
+    private static final int PASSWORD_BYTES_MAX = 255;
+
+    private static final Pattern COST = Pattern.compile(":\\$(?:2.\\$([0-9]+)|.\\$rounds=([0-9]+))\\$");
+
+    private final Path socket;
+    private volatile Map<String, List<String>> passwords = Map.of();
+    private Optional<Thread> thread = Optional.empty();
+
+    PasswordChecker(Path socket) {
+        this.socket = socket;
+    }
+
+    /// Listens as long as there are passwords.
+    ///
+    /// @param wanted lines of htpasswd, by their digest
+    void serve(Map<String, List<String>> wanted) throws IOException {
+        passwords = wanted;
+        if (wanted.isEmpty()) {
+            stop();
+        } else if (thread.filter(Thread::isAlive).isEmpty() || !Files.exists(socket)) {
+            stop();
+            Files.deleteIfExists(socket);
+            var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            try {
+                server.bind(UnixDomainSocketAddress.of(socket), QUEUE);
+                Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
+            } catch (IOException failed) {
+                server.close();
+                throw failed;
+            }
+            thread = Optional.of(LastingThreads.platform("passwords").start(() -> run(server)));
+        }
+    }
+
+    /// Roughly the time of the slowest hash: 80 µs for a round of bcrypt, and 2 µs for one of SHA-crypt.
+    static long costMicros(List<String> users) {
+        return users.stream()
+                .flatMap(line -> COST.matcher(line).results())
+                .mapToLong(cost -> cost.group(1) == null
+                        ? 2 * Long.parseLong(cost.group(2))
+                        : 80L << Integer.parseInt(cost.group(1)))
+                .reduce(10_000, Math::max);
+    }
+
+    void stop() {
+        thread.ifPresent(Thread::interrupt);
+        thread = Optional.empty();
+    }
+
+    private void run(ServerSocketChannel server) {
+        try (server) {
+            while (true) {
+                answer(server.accept());
+            }
+        } catch (IOException failed) {
+            if (!Thread.currentThread().isInterrupted()) {
+                LOG.log(WARNING, () -> "cannot check passwords, trying again reason=" + failed.getMessage());
+            }
+        }
+    }
+
+    private void answer(SocketChannel haproxy) {
+        try (haproxy) {
+            var question = ByteBuffer.allocate(QUESTION_BYTES_MAX);
+            while (haproxy.read(question) > 0) {
+                String line = new String(question.array(), 0, question.position(), ISO_8859_1);
+                if (line.endsWith("\n")) {
+                    haproxy.write(UTF_8.encode(verdict(line.strip().split(" ", 2)) + "\n"));
+                    return;
+                }
+            }
+        } catch (IOException _) {
+            // The client has left.
+        }
+    }
+
+    private String verdict(String[] question) {
+        List<String> users = passwords.get(question[0]);
+        if (users == null || question.length < 2) {
+            return "unknown";
+        }
+        try {
+            return user(Base64.getDecoder().decode(question[1]), users)
+                    .map(name -> "right " + name)
+                    .orElse("wrong");
+        } catch (IllegalArgumentException malformed) {
+            return "wrong";
+        }
+    }
+
+    private static Optional<String> user(byte[] login, List<String> users) {
+        int colon = new String(login, ISO_8859_1).indexOf(':');
+        byte[] password = Arrays.copyOfRange(login, colon + 1, login.length);
+        if (colon < 0 || password.length > PASSWORD_BYTES_MAX || users.isEmpty()) {
+            return Optional.empty();
+        }
+        String name = new String(login, 0, colon, UTF_8);
+        Optional<String> own =
+                users.stream().filter(line -> line.startsWith(name + ":")).findFirst();
+        // An unknown name takes as long as a known one.
+        String line = own.orElse(users.getFirst());
+        return matches(password, line.substring(line.indexOf(':') + 1)) ? own.map(_ -> name) : Optional.empty();
+    }
+
+    private static boolean matches(byte[] password, String hash) {
+        if (hash.startsWith("$2")) {
+            return OpenBSDBCrypt.checkPassword(hash, password);
+        }
+        String computed = switch (hash.substring(0, 2)) {
+            case "{S" -> "{SHA}" + Base64.getEncoder().encodeToString(DigestUtils.sha1(password));
+            case "$a" -> Md5Crypt.apr1Crypt(password, hash);
+            default -> Crypt.crypt(password, hash);
+        };
+        return MessageDigest.isEqual(computed.getBytes(UTF_8), hash.getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,88 @@
+package io.panal.proxy.haproxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.Hashes;
+import io.panal.core.model.Id;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteRule;
+import io.panal.core.model.Service;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+record RuleLines(List<String> lines, boolean compresses) {
+    /// @param guarded the keys of other routes with guards, to which no other spelling of a path may lead
+    /// @param services the ids of those in the ingress network, by name
+    static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
+        Stream<String> outside = guarded.stream().map(key -> line("outside", List.of(key.toLowerCase(Locale.ROOT))));
+        Stream<String> own =
+                route.rules().stream().map(rule -> line(rule, services)).filter(line -> !line.isEmpty());
+        return new RuleLines(Stream.concat(outside, own).toList(), route.rules().contains(new RouteRule.Compress()));
+    }
+
+    private static String line(RouteRule rule, Map<String, Id<Service>> services) {
+        return switch (rule) {
+            case RouteRule.Allow(List<String> networks) -> line("allow", networks);
+            case RouteRule.RateLimit(Duration interval, int burst) -> line("rate", List.of(interval.toNanos(), burst));
+            case RouteRule.Redirect(String host, int status) -> line("redirect", List.of(host, status));
+            case RouteRule.Passwords own ->
+                line(
+                        "passwords",
+                        List.of(
+                                digest(own.users()),
+                                own.realm(),
+                                own.userHeader(),
+                                PasswordChecker.costMicros(own.users())));
+            case RouteRule.ForwardAuth auth ->
+                line("auth", fields(auth, Optional.ofNullable(services.get(auth.service()))));
+            case RouteRule.StripPrefix(List<String> prefixes) -> line("strip", prefixes);
+            case RouteRule.RequestHeader(String name, String value) -> line("request_header", List.of(name, value));
+            case RouteRule.ResponseHeader(String name, String value) -> line("response_header", List.of(name, value));
+            case RouteRule.Compress _ -> "";
+        };
+    }
+
+    private static List<String> fields(RouteRule.ForwardAuth auth, Optional<Id<Service>> service) {
+        // Tomcat and Django refuse a host name with an underscore.
+        String host = auth.service().replaceAll("[^A-Za-z0-9]", "-");
+        List<String> fields = new ArrayList<>();
+        fields.add(service.map(id -> Sites.target(id, auth.port())).orElse("none"));
+        fields.add(host + ":" + auth.port());
+        fields.add(auth.path());
+        auth.headers().forEach(name -> fields.add(name.toLowerCase(Locale.ROOT)));
+        return fields;
+    }
+
+    private static String line(String kind, List<?> fields) {
+        return fields.stream()
+                .map(field -> "," + URLEncoder.encode(field.toString(), UTF_8).replace("+", "%20"))
+                .collect(Collectors.joining("", kind, ""));
+    }
+
+    static String digest(List<String> lines) {
+        return Hashes.hex(String.join("\n", lines)).substring(0, 32);
+    }
+
+    private String id() {
+        return digest(lines) + "-" + lines.size();
+    }
+
+    /// What follows the backend in `routes.map`, so that a route and its guards change in one step.
+    String suffix() {
+        return lines.isEmpty() && !compresses ? "" : ":" + id() + (compresses ? ":gzip" : "");
+    }
+
+    void addTo(Map<String, String> rules) {
+        String id = lines.isEmpty() ? "" : id();
+        for (int at = 0; at < lines.size(); at++) {
+            rules.put(id + "." + (at + 1), lines.get(at));
+        }
+    }
+}

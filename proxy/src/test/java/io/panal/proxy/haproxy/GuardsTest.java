@@ -1,0 +1,428 @@
+package io.panal.proxy.haproxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Id;
+import io.panal.core.model.Route;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.RouteResolver;
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// From labels to the answers of real HAProxy, without a swarm. The tests' thread has a network namespace of its
+/// own, in which clients have the addresses of the loopback interface.
+@ParameterizedClass(name = "HAProxy {0}")
+@ValueSource(strings = {"of this host", "3.0"})
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SAME_THREAD)
+class GuardsTest {
+    private static final int CLONE_NEWNET = 0x40000000;
+    private static final String UPGRADE =
+            "GET / HTTP/1.1\r\nHost: a.test\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n\r\n";
+    private static final List<String> PROTOCOLS = List.of(
+            "--http1.1",
+            "--http2",
+            "--http2 -d x",
+            "--http2 --compressed",
+            "--http2 -d x -H content-type:application/grpc -H te:trailers",
+            "--http1.1 -H connection:upgrade -H upgrade:websocket -H sec-websocket-key:MDEyMzQ1Njc4OWFiY2RlZg== -H x-close:1");
+
+    private static String newer;
+    private static String pem;
+    private static List<String> users;
+    private static Process application;
+
+    @Parameter
+    private String version;
+
+    @TempDir
+    private Path place;
+
+    private Haproxy haproxy;
+    private Map<String, String> settings = Map.of();
+    /// The services whose last task is being replaced.
+    private Set<String> replaced = Set.of();
+
+    private static String run(String script) throws IOException {
+        Process shell = new ProcessBuilder("bash", "-c", script)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8).strip();
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            Thread.sleep(20);
+        }
+    }
+
+    @BeforeAll
+    static void startApplication() throws Throwable {
+        newer = run(". ../setup/host.sh && panal_https_programs");
+        pem = run(
+                        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout - 2>/dev/null")
+                + "\n";
+        users = run("for hash in B m s 2 5; do htpasswd -nb$hash $hash año:1; done | grep .")
+                .lines()
+                .toList();
+        Linker linker = Linker.nativeLinker();
+        assertThat((int) linker.downcallHandle(
+                                linker.defaultLookup().findOrThrow("unshare"),
+                                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
+                        .invokeExact(CLONE_NEWNET))
+                .isZero();
+        run("ip link set lo up; for host in 1::1 1::2 2::1; do ip address add fd00:$host dev lo nodad; done");
+        application = new ProcessBuilder("node", "../program/src/test/resources/web.js").start();
+        await(() -> run("curl -s 127.0.0.1:8080/held").equals("held 0"));
+    }
+
+    @AfterAll
+    static void stopApplication() {
+        application.destroyForcibly();
+    }
+
+    @BeforeEach
+    void startDaemon() {
+        haproxy = new Haproxy(
+                new HaproxyFiles(place.resolve("run")),
+                new AccessLog(place.resolve("log/access")),
+                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST);
+    }
+
+    @AfterEach
+    void stopHaproxy() throws Exception {
+        String messages = run("cat %s/run/haproxy.log".formatted(place));
+        haproxy.remove();
+        assertThat(messages).doesNotContain("Lua", "FD limit");
+    }
+
+    /// The auth service `login` listens on port 8080, and not on 1.
+    ///
+    /// @param services the routes of each, then its other labels without their prefix, with `|` between them
+    private void serve(String... services) throws Exception {
+        List<ServiceSpec> specs = new ArrayList<>(List.of(spec("login", Map.of())));
+        for (String service : services) {
+            Map<String, String> labels = new TreeMap<>();
+            for (String label : ("=" + service).replace("|", "|.").split("\\|")) {
+                labels.put(Route.LABEL + label.split("=", 2)[0], label.split("=", 2)[1]);
+            }
+            specs.add(spec("web" + specs.size(), labels));
+        }
+        RouteResolver resolver = RouteResolver.among(specs, HttpsSettings.NONE);
+        var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
+        haproxy.match(Sites.of(
+                specs.stream()
+                        .map(spec -> new NetworkOrders.Balanced(
+                                new Id<>(spec.name()),
+                                spec.name(),
+                                List.of(),
+                                "",
+                                replaced.contains(spec.name()) ? List.of() : List.of(task),
+                                List.of(),
+                                resolver.resolve(spec, users).routes(),
+                                List.of(1, 8080),
+                                replaced.contains(spec.name())))
+                        .toList(),
+                new NetworkOrders.Https(
+                        "thumb",
+                        List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
+                        List.of(),
+                        List.of("own"),
+                        new HttpsSettings(settings))));
+    }
+
+    private static ServiceSpec spec(String name, Map<String, String> labels) {
+        return Codec.JSON.bind(
+                Codec.JSON.tree(Map.of("Name", name, "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
+    }
+
+    /// Head and body.
+    private static String curl(String words) throws IOException {
+        return run(
+                "curl -sik --cacert /dev/null -m 30 --path-as-is --resolve a.test:443:127.0.0.1 --resolve www.a.test:443:127.0.0.1 --resolve a.test:80:127.0.0.1 "
+                        + words);
+    }
+
+    private static String status(String words) throws IOException {
+        return curl(words).replaceFirst("(?s)HTTP/\\S+ (\\d+).*", "$1");
+    }
+
+    private static List<String> statuses(String words) throws IOException {
+        List<String> all = new ArrayList<>();
+        for (String protocol : PROTOCOLS) {
+            all.add(status(protocol + " https://a.test/ " + words));
+        }
+        return all;
+    }
+
+    private static Socket connect() throws IOException {
+        var socket = (SSLSocket) TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone())
+                .getSocketFactory()
+                .createSocket(new Socket("127.0.0.1", 443), "a.test", 443, true);
+        socket.setSoTimeout(30_000);
+        return socket;
+    }
+
+    private static Socket send(Socket socket, String request) throws IOException {
+        socket.getOutputStream()
+                .write((request.contains("\n") ? request : request + " HTTP/1.1\r\nHost: a.test\r\n\r\n")
+                        .getBytes(UTF_8));
+        return socket;
+    }
+
+    private static String head(Socket socket) throws IOException {
+        var head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) new DataInputStream(socket.getInputStream()).readByte());
+        }
+        return head.toString();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', textBlock = """
+            allow=127.0.1.0/24,fd00:1::/64 ; -H x-real-ip:127.0.1.1 -H x-forwarded-for:127.0.1.1 ; 403 ; --interface 127.0.1.1
+            users=secret                   ; -u B:wrong                                          ; 401 ; -u B:año:1
+            auth=login:8080/auth           ; -b user=eve                                         ; 401 ; -b user=ana
+            """)
+    void aGuardHoldsForEveryProtocolAndForConnectionsOfAFormerProcess(
+            String guard, String wrong, String refusal, String right) throws Exception {
+        serve("a.test:8080");
+        try (Socket plain = connect();
+                Socket upgrading = connect()) {
+            assertThat(head(send(plain, "HEAD /"))).contains(" 200 ");
+            assertThat(head(send(upgrading, "HEAD /"))).contains(" 200 ");
+            settings = Map.of(HttpsSettings.CLIENT_LIMIT, "99");
+            serve("a.test:8080");
+            await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
+            serve("a.test:8080|compress=true|" + guard);
+            assertThat(head(send(plain, "HEAD /"))).contains(" " + refusal + " ");
+            assertThat(head(send(upgrading, UPGRADE))).contains(" " + refusal + " ");
+        }
+        assertThat(statuses(right)).containsExactly("200", "200", "200", "200", "200", "101");
+        assertThat(statuses(wrong)).containsOnly(refusal);
+    }
+
+    @Test
+    void aGuardThatCannotDecideRefuses() throws Exception {
+        serve("a.test:8080|auth=missing:8080/auth");
+        assertThat(statuses("-b user=ana")).containsOnly("503");
+        serve("a.test:8080|auth=login:1/auth");
+        assertThat(status("-b user=ana https://a.test/")).isEqualTo("503");
+        serve("a.test:8080|users=secret");
+        assertThat(status("-u B:año:1 https://a.test/")).isEqualTo("200");
+        haproxy.leave();
+        await(() ->
+                run("ss -xlH src %s/run/empty/passwords.sock".formatted(place)).isEmpty());
+        assertThat(status("-u B:año:1 https://a.test/")).as("remembered").isEqualTo("200");
+        assertThat(status("-u m:año:1 https://a.test/")).isEqualTo("503");
+        startDaemon();
+        haproxy.tidy();
+        for (String hash : List.of("m", "s", "2", "5")) {
+            assertThat(status("-u %s:año:1 https://a.test/".formatted(hash)))
+                    .as(hash)
+                    .isEqualTo("200");
+            assertThat(status("-u %s:año https://a.test/".formatted(hash)))
+                    .as(hash)
+                    .isEqualTo("401");
+        }
+        assertThat(status("-u stranger:año:1 https://a.test/")).isEqualTo("401");
+        assertThat(curl("https://B:guess[1-200]@a.test/")).contains("HTTP/2 429");
+        assertThat(status("--interface 127.0.0.2 -u B:other https://a.test/")).isEqualTo("401");
+    }
+
+    @Test
+    void aHeldRequestMeetsTheGuardThatItsRouteGetsMeanwhile() throws Exception {
+        serve("a.test:8080");
+        replaced = Set.of("web1");
+        serve("a.test:8080");
+        try (Socket held = send(connect(), "GET /")) {
+            held.setSoTimeout(300);
+            assertThatThrownBy(() -> head(held)).isInstanceOf(SocketTimeoutException.class);
+            held.setSoTimeout(30_000);
+            replaced = Set.of();
+            serve("a.test:8080|users=secret");
+            assertThat(head(held)).contains(" 401 ");
+        }
+    }
+
+    @Test
+    void theAuthServiceSeesTheRequestAndOnlyItNamesTheUser() throws Exception {
+        serve("a.test/api:8080|auth=login:8080/auth|auth.headers=X-User,X-Role|strip-prefix=true");
+        String forged =
+                " -H x-user:root -H X_User:root -H x.role:root -H x-forwarded-uri:/root -H x-original-url:/root";
+        assertThat(curl("https://a.test/api/x?y" + forged))
+                .contains(
+                        "set-cookie: a=1",
+                        "set-cookie: b=2",
+                        "-method\":\"GET",
+                        "-uri\":\"/api/x?y",
+                        "-host\":\"a.test")
+                .doesNotContain("root")
+                .endsWith("sign in");
+        assertThat(curl("-d x -H x-dots:9000 https://a.test/api"))
+                .contains("-method\":\"POST")
+                .endsWith("sign in");
+        assertThat(curl("-b user=ana https://a.test/api/a%2Fb?y" + forged).replace("url\":\"/root", ""))
+                .contains("\"x-user\":\"ana\"", "\"url\":\"/a%2Fb?y\"", "-prefix\":\"/api\"")
+                .doesNotContain("root");
+    }
+
+    @Test
+    void noOtherSpellingOfAGuardedPathReachesTheOpenRoute() throws Exception {
+        serve("a.test:8080,a.test/admin/logo$:8080", "a.test/admin:8080|users=secret");
+        assertThat(
+                        curl("-I 'https://a.test{//admin,//x/admin,/admin.%20,/%2561dmin,/%61dmin/x,/./admin,/admin;x,/ADMIN,/admin%2fx,/x/../admin,/x/%2e.%2fadmin}'")
+                                .lines()
+                                .filter(line -> line.startsWith("HTTP")))
+                .hasSize(11)
+                .allMatch(line -> line.contains("400"));
+        assertThat(status("https://a.test/admin/logo/")).isEqualTo("401");
+        for (String open : List.of("/admin/logo?x", "/administer", "/dav/..%20notes.txt")) {
+            assertThat(status("https://a.test" + open)).as(open).isEqualTo("200");
+        }
+    }
+
+    @Test
+    void requestsAndAnswersAreRewritten() throws Exception {
+        String text = "100% of a; b, 'c' #%[src] $x+" + "x".repeat(2500);
+        serve("a.test:8080");
+        serve(
+                "a.test:8080|redirect-from=www.a.test|compress=true|request-header.X-Note=%1$s|request-header.Cookie=|response-header.X-Note=%1$s|response-header.Server="
+                        .formatted(text));
+        assertThat(curl("https://www.a.test/a?b")).contains(" 308", "location: https://a.test/a?b", "x-note: " + text);
+        assertThat(curl("-b a=b -H host:a.test:8443 https://a.test/"))
+                .contains("\"x-note\":\"" + text, "-host\":\"a.test:8443", "-port\":\"8443")
+                .doesNotContain("cookie");
+        for (String protocol : List.of("--http1.1", "--http2", "--http2 -d x")) {
+            assertThat(curl(protocol + " --compressed https://a.test/text"))
+                    .contains("content-encoding: gzip", "x-note: " + text)
+                    .doesNotContain("server:")
+                    .endsWith("text ".repeat(9000).strip());
+        }
+        assertThat(status("--http1.1 --data-binary @<(seq 50000) https://a.test/"))
+                .isEqualTo("200");
+        assertThat(curl("http://a.test/.well-known/acme-challenge/own")).endsWith("own.thumb");
+        assertThat(curl("http://a.test/.well-known/acme-challenge/other"))
+                .contains("\"url\":\"/.well-known/acme-challenge/other");
+    }
+
+    @Test
+    void eachClientHasItsOwnRateAndAnIpv6NetworkIsOneClient() throws Exception {
+        serve("a.test:8080|rate-limit=6/h|allow=127.0.0.0/8,fd00:1::/64");
+        assertThat(statuses("")).containsOnly("200", "101");
+        assertThat(statuses("")).containsOnly("429");
+        assertThat(status("--interface 127.0.0.2 https://a.test/")).isEqualTo("200");
+        assertThat(curl("--connect-to ::[fd00:1::1]: https://a.test/[1-6]")).contains("\"/6\"");
+        assertThat(curl("--connect-to ::[fd00:1::2]: https://a.test/")).contains(" 429", "retry-after: ");
+        assertThat(status("--connect-to ::[fd00:2::1]: https://a.test/")).isEqualTo("403");
+    }
+
+    @Test
+    void oneHostCannotTakeTheConnectionsOrRequestsOfOthers() throws Exception {
+        settings = Map.of(HttpsSettings.CLIENT_LIMIT, "3");
+        serve("a.test:8080");
+        try (var _ = new Socket("fd00:1::1", 443);
+                var _ = new Socket("fd00:1::1", 443);
+                var _ = new Socket("fd00:1::1", 443)) {
+            await(() -> status("--connect-to ::[fd00:1::2]: https://a.test/").isEmpty());
+            assertThat(status("--connect-to ::[fd00:2::1]: https://a.test/")).isEqualTo("200");
+        }
+        run("""
+                node -e "const client = require('http2').connect('https://127.0.0.1', {servername: 'a.test', rejectUnauthorized: false});
+                for (const _ of '123') client.request({':path': '/hold', ':authority': 'a.test'}).resume()" >/dev/null 2>&1 &""");
+        await(() -> curl("--interface 127.0.0.2 https://a.test/held").endsWith("held 3"));
+        assertThat(status("https://a.test/")).isEqualTo("429");
+        curl("--interface 127.0.0.2 https://a.test/release=0");
+        await(() -> status("https://a.test/").equals("200"));
+    }
+
+    @Test
+    void onlyATrustedProxyNamesTheClientAndItsProtocol() throws Exception {
+        settings = Map.of(HttpsSettings.TRUSTED_PROXIES, "127.0.2.0/24");
+        serve("a.test:8080|allow=192.0.2.0/24,127.0.2.0/24");
+        String proxy = "--interface 127.0.2.1 ";
+        String tunnel = "-H x-forwarded-proto:https http://a.test/ -H x-forwarded-for:";
+        assertThat(curl(proxy + tunnel + "203.0.113.9,192.0.2.7,127.0.2.2"))
+                .contains("-for\":\"192.0.2.7\"", "-proto\":\"https", "-port\":\"443");
+        assertThat(status(proxy + tunnel + "192.0.2.7,203.0.113.9")).isEqualTo("403");
+        assertThat(status(proxy + tunnel + "192.0.2.7,unknown")).isEqualTo("403");
+        assertThat(curl(proxy + tunnel + "'\"a, 192.0.2.7'")).contains("-for\":\"192.0.2.7");
+        assertThat(status(tunnel + "192.0.2.7")).isEqualTo("308");
+        assertThat(status(proxy + "http://a.test/")).isEqualTo("308");
+        assertThat(statuses(proxy)).as("without a client").containsOnly("403");
+        assertThat(curl(proxy + "-H x-forwarded-for:192.0.2.7 https://a.test/[1-2] -d x"))
+                .doesNotContain(" 403");
+        assertThat(status("http://127.0.0.1/.well-known/panal/ready")).isEqualTo("200");
+
+        settings = Map.of(HttpsSettings.TRUSTED_PROXIES, "127.0.0.1", HttpsSettings.PROXY_PROTOCOL, "true");
+        serve("a.test:8080|allow=192.0.2.0/24");
+        await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
+        for (var client : Map.of("192.0.2.7", " 200 ", "203.0.113.9", " 403 ").entrySet()) {
+            try (var balancer = new Socket("127.0.0.1", 80)) {
+                send(balancer, "PROXY TCP4 %s 192.0.2.1 999 443\r\n".formatted(client.getKey()));
+                assertThat(head(send(balancer, "GET / HTTP/1.1\r\nHost: a.test\r\nX-Forwarded-For: 192.0.2.7\r\n\r\n")))
+                        .contains(client.getValue());
+            }
+        }
+        assertThat(status("--interface 127.0.0.2 https://a.test/")).isEqualTo("403");
+    }
+
+    @Test
+    void aHaproxyWhoseSocketIsFullKeepsItsStreams() throws Exception {
+        serve("a.test:8080");
+        List<SocketChannel> waiting = new ArrayList<>();
+        try (Socket kept = connect()) {
+            head(send(kept, "HEAD /"));
+            await(() -> {
+                try {
+                    waiting.add(SocketChannel.open(StandardProtocolFamily.UNIX));
+                    waiting.getLast().configureBlocking(false);
+                    return !waiting.getLast().connect(UnixDomainSocketAddress.of(place.resolve("run/haproxy.sock")));
+                } catch (IOException full) {
+                    return true;
+                }
+            });
+            assertThatThrownBy(haproxy::tidy).hasMessage("HAProxy does not answer");
+            assertThatThrownBy(() -> serve("a.test:8080,a.test/new:1")).hasMessageContaining("too busy");
+            assertThat(head(send(kept, "HEAD /"))).contains(" 200 ");
+        } finally {
+            for (SocketChannel channel : waiting) {
+                channel.close();
+            }
+        }
+    }
+}
