@@ -2,6 +2,7 @@
 """Measures routes on five machines, beside Traefik as a service of the same swarm.
 
     speed    requests for each second of the proxy's processor time, and its resident memory: TLS, HTTP/1.1, kept connections, 4 kB
+    guards   needs --traefik: whether both answer alike for the same labels; speed behind a bcrypt password; other clients during a flood
     events   failed POST requests during an update, a rollback, a drain, a new route, a renewal and restarts of daemons
     routes   from a new service's first ready task until all nodes answer for it, alone and among --routes others
 
@@ -60,12 +61,12 @@ def status(node, host, port=443):
         return ""
 
 
-def wrk(node, port, *words):
+def wrk(node, port, *words, host="web.test"):
     """wrk takes the name for TLS from the address, so it gets a hosts file of its own."""
     with open(f"{work}/hosts-{node}", "w") as hosts:
-        hosts.write(f"{address[node]} web.test\n")
+        hosts.write(f"{address[node]} {host}\n")
     return subprocess.Popen(["unshare", "-m", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec wrk "$@"', hosts.name, "-t1", "--timeout", "30s", *words,
-                             f"https://web.test:{port}/"], stdout=subprocess.PIPE, text=True)
+                             f"https://{host}:{port}/"], stdout=subprocess.PIPE, text=True)
 
 
 def counted(load):
@@ -86,25 +87,75 @@ def usage(node, pattern):
 PROXIES = {"Panal": (443, "[-]db -f /run/panal/https|^cat /proc/")}
 
 
-def speed():
-    if options.traefik:
+def start_traefik():
+    if options.traefik and "Traefik" not in PROXIES:
         docker(f"service create -d --no-resolve-image --name traefik --constraint node.hostname=={NODES[0]} --network proxy --mount type=bind,src=/usr,dst=/usr,ro "
                f"-p mode=host,target={TRAEFIK_PORT},published={TRAEFIK_PORT} --mount type=bind,src=/run/panal/docker.sock,dst=/var/run/docker.sock "
                f"web /traefik --providers.swarm --providers.swarm.exposedbydefault=false --providers.swarm.network=proxy --entrypoints.websecure.address=:{TRAEFIK_PORT}")
         until(lambda: status(NODES[0], "web.test", TRAEFIK_PORT) == "200")
         PROXIES["Traefik"] = (TRAEFIK_PORT, "^/traefik")
+
+
+def speed(host="web.test", *words):
+    start_traefik()
     rates = {name: [] for name in PROXIES}
     for _ in range(3):
         for name, (port, pattern) in PROXIES.items():
             before = usage(NODES[0], pattern)[0]
-            requests, failed = counted(wrk(NODES[0], port, "-c8", "-d4s"))
+            requests, failed = counted(wrk(NODES[0], port, "-c8", "-d4s", *words, host=host))
             assert not failed, f"{failed} requests to {name} failed"
             rates[name].append(requests / (usage(NODES[0], pattern)[0] - before))
     for name, (_, pattern) in PROXIES.items():
-        print(f"{name}: {statistics.median(rates[name]):.0f} requests for each processor second ({', '.join(f'{rate:.0f}' for rate in rates[name])}), "
+        print(f"{host}, {name}: {statistics.median(rates[name]):.0f} requests for each processor second ({', '.join(f'{rate:.0f}' for rate in rates[name])}), "
               f"{usage(NODES[0], pattern)[1]:.0f} MB", flush=True)
-    if options.traefik:
-        docker("service rm traefik")
+
+
+# By the first label of a host: a middleware's options, and curl's words for each request.
+SAMPLES = {
+    "users": ("basicauth.users=USERS basicauth.headerfield=X-User basicauth.removeheader=true", ["/", "/ -u ana:wrong", "/ -u ana:secret -H X-User:eve"]),
+    "auth": ("forwardauth.address=http://samples:8080/auth forwardauth.authresponseheaders=X-User", ["/a?b", "/a -d x", "/a -b in=1 -H X-User:eve"]),
+    "inside": ("ipallowlist.sourcerange=192.168.162.0/24", ["/"]),
+    "outside": ("ipallowlist.sourcerange=192.0.2.0/24", ["/", "/ -H X-Forwarded-For:192.0.2.1"]),
+    "rate": ("ratelimit.average=1 ratelimit.period=1h ratelimit.burst=2", ["/", "/", "/"]),
+    "strip": ("stripprefix.prefixes=/api,/v1", ["/api", "/api/a%2Fb?c", "/apix", "/api//x", "/v1/", "/other"]),
+    "headers": ("headers.stsseconds=9 headers.stspreload=true headers.framedeny=true headers.contenttypenosniff=true headers.browserxssfilter=true "
+                "headers.referrerpolicy=origin headers.customrequestheaders.X-User=100% headers.customresponseheaders.X-Old=", ["/"]),
+    "gzip": ("compress=true", ["/ -H Accept-Encoding:gzip", "/"]),
+    "www": (r"redirectregex.regex=^https://www\.test/(.*) redirectregex.replacement=https://web.test/${1} redirectregex.permanent=true", ["/a?b", "/a -d x"]),
+    "paths": ("redirectscheme.scheme=https", ["/one", "/one/", "/two", "/twofold", "/three", "/three/x"]),
+}
+SEEN = "%[pathq]" + "".join(f",%[req.fhdr({name})]" for name in ["host", "authorization", "x-user", "x-real-ip", *(f"x-forwarded-{part}" for part in ("for", "host", "port", "proto", "prefix"))])
+OWN_HEADERS = ("date", "content-length", "content-type", "retry-after", "x-retry-in", "vary")
+
+
+def answer(host, words, port):
+    """Status and headers. The application tells in one of them what it has got."""
+    path, *more = words.split()
+    head = run("curl", "-sk", "--path-as-is", "-o/dev/null", "-D-", "--connect-to", f"::{address[NODES[0]]}:{port}", f"https://{host}.test{path}", *more).splitlines()
+    return [head[0].strip(), *sorted(line for line in head[1:] if line.split(":")[0] not in OWN_HEADERS and "404" not in head[0])]
+
+
+def guards():
+    labels = ["enable=1", "http.services.samples.loadbalancer.server.port=8080"]
+    for name, (middleware, _) in SAMPLES.items():
+        paths = "&&(Path(`/one`)||PathPrefix(`/two`)||PathPrefix(`/three/`))" * (name == "paths")
+        labels += [f"http.routers.{name}.{option}" for option in (f"rule=Host(`{name}.test`){paths}", "tls=true", f"middlewares={name}")]
+        labels += [f"http.middlewares.{name}.{option}" for option in middleware.replace("USERS", run("htpasswd", "-nbB", "ana", "secret")).split()]
+    run(f"{PROGRAM}/panal", "route", "settings", "--traefik-labels", env=reach(NODES[0]))
+    create("samples", "--network proxy" + "".join(f" -l traefik.{label}" for label in labels))
+    start_traefik()
+    until(lambda: all(status(NODES[0], "inside.test", port) == "200" for port in (443, TRAEFIK_PORT)))
+    pairs = [(name, words, answer(name, words, 443), answer(name, words, TRAEFIK_PORT)) for name, (_, requests) in SAMPLES.items() for words in requests]
+    for name, words, own, other in pairs:
+        print(f"{name} {words}: " + (own[0] if own == other else f"DIFFERS\n  Panal   {own}\n  Traefik {other}"))
+    print(f"{sum(own == other for *_, own, other in pairs)} of {len(pairs)} answers are alike", flush=True)
+    speed("users.test", "-H", "Authorization: Basic YW5hOnNlY3JldA==")
+    flood = wrk(NODES[0], 443, "-c3000", "-d1h")
+    try:
+        others = machine("ssh", NODES[1], f"curl -sk -m 20 --http1.1 -H Connection:close --connect-to ::{address[NODES[0]]}: -o /dev/null -w '%{{http_code}} ' 'https://web.test/[1-100]' || :")
+    finally:
+        flood.send_signal(signal.SIGINT)
+    print(f"while one host wants 3000 connections and sends {counted(flood)[0]} requests, another gets {others.split().count('200')} of its 100 answers", flush=True)
 
 
 def events():
@@ -172,6 +223,9 @@ try:
         os.symlink(f"usr/{name}", f"{work}/root/{name}")
     with open(f"{work}/root/web.cfg", "w") as web:
         web.write("global\n maxconn 500\n nbthread 1\nfrontend web\n mode http\n timeout client 1m\n option http-buffer-request\n bind :8080\n"
+                  " http-request return status 202 hdr x-user ana if { path /auth } { req.cook(in) -m found }\n"
+                  " http-request return status 302 hdr location https://login.test/%[hdr(x-forwarded-method)]/%[hdr(x-forwarded-host)]%[hdr(x-forwarded-uri)] if { path /auth }\n"
+                  f" http-request return status 200 content-type text/plain string {'x' * 4096} hdr x-old 1 hdr x-got {SEEN} unless {{ hdr(host) -m beg web.test }}\n"
                   f" http-request return status 200 content-type text/plain string {'x' * 4096}\n")
     if options.traefik:
         shutil.copy(options.traefik, f"{work}/root/traefik")
@@ -192,7 +246,7 @@ try:
     until(lambda: docker("service ls -f name=everywhere --format {{.Replicas}}") == "5/5", 1)
     docker("service rm everywhere")
     for step in options.only.split(","):
-        {"speed": speed, "events": events, "routes": routes}[step]()
+        {"speed": speed, "guards": guards, "events": events, "routes": routes}[step]()
 except AssertionError:
     print(docker("service ls"), machine("ssh", NODES[0], "tail -n 20 /var/log/panal.log"), sep="\n")
     raise
