@@ -6,17 +6,16 @@ import io.panal.core.model.Condition.Kind;
 import java.util.List;
 import java.util.Map;
 
-/// What a manager without a leader can tell from the ports of the other nodes.
+/// What a manager without a leader can tell from the ports of the other managers.
 public final class LostLeader {
     private LostLeader() {}
 
     /// `--force-new-cluster` splits a swarm whose other managers are well, and a manager that is cut off sees the same
-    /// as one that is left alone. So the cure names it only if this one reaches most hosts, and these lack the
-    /// votes.
+    /// as one that is left alone. So the cure names it only if the silent ones are too few for a leader of their
+    /// own.
     ///
     /// @param managers the other ones that have a vote, by name, with the answers of their ports
-    /// @param workers the same for some workers
-    public static Condition of(Map<String, Candidacy.Answer> managers, List<Candidacy.Answer> workers) {
+    public static Condition of(Map<String, Candidacy.Answer> managers) {
         List<String> silent = named(managers, Candidacy.Answer.SILENT);
         List<String> closed = named(managers, Candidacy.Answer.REFUSES);
         String cause = "this manager finds no leader, so it knows nothing of the swarm"
@@ -29,8 +28,7 @@ public final class LostLeader {
                     cause,
                     "enough managers run: `panal doctor` on them says what they lack. Compare their clocks, and check that they reach this one");
         }
-        boolean mayBeCutOff =
-                silent.size() >= majority && (workers.isEmpty() || workers.contains(Candidacy.Answer.SILENT));
+        boolean mayBeCutOff = silent.size() >= majority;
         return Condition.critical(
                 Kind.LEADER,
                 cause,

@@ -146,18 +146,11 @@ class ProblemsTest {
         assertThat(skew.measure(NOW.plusSeconds(15), NOW.plusSeconds(45))).hasSeconds(-30);
     }
 
-    @ParameterizedTest(name = "managers {0} and {1}, a worker {2}: {3}")
-    @CsvSource({
-        "SILENT,SILENT,LISTENS,true",
-        "SILENT,SILENT,SILENT,false",
-        "SILENT,LISTENS,LISTENS,false",
-        "REFUSES,REFUSES,LISTENS,false"
-    })
+    @ParameterizedTest(name = "managers {0} and {1}: {2}")
+    @CsvSource({"SILENT,REFUSES,true", "SILENT,SILENT,false", "SILENT,LISTENS,false", "REFUSES,REFUSES,false"})
     void aNewSwarmIsAdvisedOnlyToAManagerThatIsNotCutOff(
-            Candidacy.Answer one, Candidacy.Answer other, Candidacy.Answer worker, boolean isAdvised) {
-        assertThat(LostLeader.of(Map.of("b", one, "c", other), List.of(worker))
-                        .cure()
-                        .contains("--force-new-cluster"))
+            Candidacy.Answer one, Candidacy.Answer other, boolean isAdvised) {
+        assertThat(LostLeader.of(Map.of("b", one, "c", other)).cure().contains("--force-new-cluster"))
                 .isEqualTo(isAdvised);
     }
 }

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -50,8 +49,6 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static final Duration TEST = Duration.ofSeconds(40);
     /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
     private static final Duration HOPELESS = Duration.ofMinutes(10);
-
-    private static final int WORKERS_ASKED = 5;
 
     private final Consumer<String> broken;
     private final ConditionHistory standing = new ConditionHistory();
@@ -204,7 +201,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static Condition lostLeader(ManagerRole role) {
         View view = role.view();
         Map<String, Candidacy.Answer> managers = new ConcurrentSkipListMap<>();
-        List<Candidacy.Answer> workers = new CopyOnWriteArrayList<>();
+
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : role.consensus().members()) {
                 String address = member.address();
@@ -220,13 +217,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                                     address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))));
                 }
             }
-            view.nodes().all().stream()
-                    .filter(node -> !node.actsAsManager() && !node.isDown())
-                    .limit(WORKERS_ASKED)
-                    .forEach(node -> scope.execute(
-                            () -> workers.add(PeerProbes.knock(node.status().addr(), node.transferPort()))));
         }
-        return LostLeader.of(managers, workers);
+        return LostLeader.of(managers);
     }
 
     @Override
