@@ -156,6 +156,7 @@ final class DriftCheck implements Closeable {
         boolean any = watches.links().hasChanged();
         any |= watches.tables().hasChanged();
         any |= overlays.hasChanged();
+        any |= devices.filters().hasChanged();
         any |= tasks.hasChanged();
         any |= devices.ports().reserveFreed();
         any |= devices.settings().hasChanged();

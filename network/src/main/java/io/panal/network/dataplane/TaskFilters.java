@@ -50,6 +50,11 @@ final class TaskFilters {
         task.members.clear();
     }
 
+    /// Whether another program has changed a table of the host since that of the gateway bridge was compared.
+    boolean hasChanged() throws IOException {
+        return gateway.hasChanged();
+    }
+
     void forget(String taskId) {
         known.remove(taskId);
     }

@@ -37,7 +37,7 @@ public final class SetTable {
 
     /// Whether another program has changed a table of the namespace since the last comparison.
     public boolean hasChanged() throws IOException {
-        return watch.hasChanged();
+        return written.isPresent() && watch.hasChanged();
     }
 
     /// @param where the table's owner, for findings

@@ -213,9 +213,11 @@ class BridgeTest {
                 .containsExactly("eth1", "eth0");
     }
 
-    /// Without their carriers, which the kernel notes up to a second after a change.
+    /// Without their carriers, which the kernel notes up to a second after a change. `ip` also complains of
+    /// a namespace that another test is just making.
     private static String links() throws IOException {
-        return Hosts.in(1, "ip", "-o", "link").replaceAll("NO-CARRIER,|,LOWER_UP| state \\w+", "");
+        return Hosts.in(1, "ip", "-o", "link")
+                .replaceAll("NO-CARRIER,|,LOWER_UP| state \\w+|Error: Peer netns reference is invalid.\n", "");
     }
 
     @Test

@@ -175,7 +175,8 @@ class SavedRulesetTest {
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
         reports.awaitRepair("nftables table inet panal", ALL, () -> answers(9090));
-        // The periodic check may have been between the two tables.
+        // The periodic check may have been between the tables.
+        reports.awaitRepair("nftables table bridge panal", ALL, () -> answers(9090));
         reports.awaitRepair(
                 "nftables table inet panal",
                 Set.of(),
