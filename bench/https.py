@@ -150,12 +150,16 @@ def guards():
         print(f"{name} {words}: " + (own[0] if own == other else f"DIFFERS\n  Panal   {own}\n  Traefik {other}"))
     print(f"{sum(own == other for *_, own, other in pairs)} of {len(pairs)} answers are alike", flush=True)
     speed("users.test", "-H", "Authorization: Basic YW5hOnNlY3JldA==")
-    flood = wrk(NODES[0], 443, "-c3000", "-d1h")
-    try:
-        others = machine("ssh", NODES[1], f"curl -sk -m 20 --http1.1 -H Connection:close --connect-to ::{address[NODES[0]]}: -o /dev/null -w '%{{http_code}} ' 'https://web.test/[1-100]' || :")
-    finally:
-        flood.send_signal(signal.SIGINT)
-    print(f"while one host wants 3000 connections and sends {counted(flood)[0]} requests, another gets {others.split().count('200')} of its 100 answers", flush=True)
+    docker("service update -d --no-resolve-image --label-add traefik.http.middlewares.users.basicauth.users=%s samples" % run("htpasswd", "-nbBC10", "ana", "other"))
+    until(lambda: all("200" in answer("users", "/ -u ana:other", port)[0] for port in (443, TRAEFIK_PORT)))
+    print("with a cost of 10:")
+    speed("users.test", "-H", "Authorization: Basic YW5hOm90aGVy")
+    flood, others = wrk(NODES[0], 443, "-c1500", "-d15s"), []
+    while flood.poll() is None:
+        others += machine("ssh", NODES[1], f"curl -sk -m 20 --http1.1 -H Connection:close --connect-to ::{address[NODES[0]]}: -o /dev/null -w '%{{http_code}} ' 'https://web.test/[1-20]' || :").split()
+    requests = counted(flood)[0]
+    assert requests, "the flood has sent nothing"
+    print(f"while one host wants 1500 connections and sends {requests} requests, another gets {others.count('200')} of its {len(others)} answers", flush=True)
 
 
 def events():
