@@ -148,7 +148,8 @@ final class MachineBridge {
                 esac
                 # The final name comes last: whoever sees it may rely on all of the above.
                 ip link delete DRAFT 2>/dev/null || :
-                ip link add DRAFT type bridge
+                # Without an address of its own, a bridge borrows a cable's, and the machines lose the host when that goes.
+                ip link add DRAFT address HARDWARE type bridge
                 ip link set dev DRAFT alias ALIAS
                 ip -batch - <<LINKS
                 address add GATEWAY dev DRAFT
@@ -162,6 +163,7 @@ final class MachineBridge {
         return script.replace("TABLE", table(name()))
                 .replace("NETWORK", subnet.cidr())
                 .replace("GATEWAY", subnet.toString())
+.replace("HARDWARE", subnet.network().hardwareAddress())
                 .replace("DRAFT", "panald" + subnet.network().hex())
                 .replace("BRIDGE", name())
                 .replace("ALIAS", HostCommand.word(alias(site)));
