@@ -44,7 +44,7 @@ import java.util.function.Predicate;
 final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
     private static final Duration WHILE_WAITING = Duration.ofMillis(500);
-    private static final Duration WHILE_SETTLED = Duration.ofSeconds(5);
+    private static final Duration WHILE_SETTLED = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     sealed interface State {
