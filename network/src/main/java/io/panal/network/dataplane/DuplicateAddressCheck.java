@@ -13,8 +13,8 @@ import java.util.Optional;
 ///
 /// Only the address's owner can find that out: other nodes just see that this node answers irregularly.
 final class DuplicateAddressCheck implements Closeable {
-    /// [PeerMonitor] begins a round every two seconds; every third of them sends a probe.
-    private static final int ROUNDS = 3;
+    /// [PeerMonitor] begins a round every two seconds; every fifth of them sends a probe.
+    private static final int ROUNDS = 5;
 
     private static final System.Logger LOG = System.getLogger(DuplicateAddressCheck.class.getName());
 
@@ -33,7 +33,7 @@ final class DuplicateAddressCheck implements Closeable {
         address = Optional.of(own);
     }
 
-    /// Begins a round. Every third round sends an ARP probe.
+    /// Begins a round. Every fifth round sends an ARP probe.
     void begin() {
         round = (round + 1) % ROUNDS;
         if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address own) {

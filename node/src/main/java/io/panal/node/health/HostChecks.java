@@ -46,7 +46,7 @@ private static final Duration WHILE_WELL = Duration.ofSeconds(15);
     private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
     private final Map<Kind, Check> checks;
     private final Runnable changed;
-    private final Thread thread = LastingThreads.virtual("checks").unstarted(this::run);
+    private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
     private volatile List<Condition> conditions = List.of();
 
     HostChecks(Map<Kind, Check> checks, Runnable changed) {
