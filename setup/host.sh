@@ -4,7 +4,7 @@
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy'
 # What the tests need beside that.
-PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk wg:wireguard-tools wireguard-go:wireguard-go npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs certutil:libnss3-tools prometheus-alertmanager:prometheus-alertmanager promtool:prometheus knotd:knot'
+PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk wg:wireguard-tools wireguard-go:wireguard-go npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs certutil:libnss3-tools prometheus-alertmanager:prometheus-alertmanager promtool:prometheus knotd:knot crun:crun'
 
 PANAL_JDK=openjdk-25-jdk-headless
 # For distributions without that package. The checksums are those that Adoptium's own images verify (adoptium/containers).

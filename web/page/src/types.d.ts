@@ -88,7 +88,7 @@ interface ClusterNode {
 }
 
 type Condition =
-    | 'healthy' | 'starting' | 'updating' | 'paused' | 'degraded' | 'waiting' | 'crashing' | 'stopped'
+    | 'healthy' | 'starting' | 'updating' | 'paused' | 'degraded' | 'waiting' | 'crashing' | 'stopped' | 'asleep'
     | 'running' | 'completed' | 'failed' | 'scheduled';
 
 /** A service's recent failures; `at` and what follows are of the last one. */

@@ -6,6 +6,7 @@ import { html } from '../parts/html.js';
 import { ofService } from '../picture/actions.js';
 import { reasonOf } from '../picture/reasons.js';
 import { useRoutesOf } from '../routes/Routes.js';
+import { Scaling } from '../usage/Scaling.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
@@ -45,6 +46,7 @@ function Summary({ cluster, service }) {
     ];
     return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
         <${Facts} of=${facts} />
+        <${Scaling} cluster=${cluster} service=${service} />
         ${(current.length > 0 || !isJob) &&
         html`<${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${current} empty=${say('dashboard.noTasks')} /><//>`}
         <${Section} title=${say('dashboard.earlierTasks')}>

@@ -9,6 +9,15 @@ import { language, own } from '../words.js';
  * @type {[said: string, es: string, en?: string][]}
  */
 const REASONS = [
+    ['for {} at most {*}', 'durante $1, como mucho $2'],
+    ['{*}, the maximum', '$1, el máximo'],
+    ['{} open requests, {} for each task: {}', '$1 peticiones abiertas, $2 por tarea: $3'],
+    ['{} cores, {} for each task: {}', '$1 núcleos, $2 por tarea: $3'],
+    ['no request for {}: 0', 'ninguna petición durante $1: 0'],
+    ['a request waits: 1', 'una petición espera: 1'],
+    ['an update has not ended', 'una actualización no ha terminado'],
+    ['no task runs', 'no se ejecuta ninguna tarea'],
+    ['node {} does not report its load', 'el nodo $1 no informa de su carga'],
     ['no suitable node', 'ningún nodo es adecuado'],
     ['no suitable node ({*})', 'ningún nodo es adecuado ($1)'],
     ['1 node not available for new tasks', '1 nodo no acepta tareas nuevas'],

@@ -49,6 +49,7 @@ const CONDITIONS = {
     waiting: ['warn', 'waiting', 'en espera'],
     crashing: ['bad', 'crash loop', 'falla en bucle'],
     stopped: ['', 'stopped', 'detenido'],
+    asleep: ['good', 'asleep', 'dormido'],
     running: ['busy', 'running', 'en marcha'],
     completed: ['good', 'completed', 'completado'],
     failed: ['bad', 'failed', 'fallido'],

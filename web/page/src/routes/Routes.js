@@ -10,7 +10,7 @@ import { serviceLinks } from '../volumes/Volumes.js';
 import { say } from '../words.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
-/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string }} Route */
+/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, asleep: boolean }} Route */
 /** @typedef {{ routes: Route[], nodes: { name: string, trouble: string }[] }} All */
 
 /** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<All>} */
@@ -32,6 +32,7 @@ export function useRoutesOf(cluster, service) {
 function stateOf(route) {
     if (route.trouble) return html`<span class="mark bad">${say('routes.failing')}</span> ${reasonOf(route.trouble)}`;
     if (!route.end) return html`<span class="mark busy">${say('routes.ordering')}</span>`;
+    if (route.asleep) return html`<span class="mark good">${say('condition.asleep')}</span>`;
     return html`<span class=${'mark ' + (route.ready ? 'good' : 'bad')}>${say(route.ready ? 'routes.well' : 'routes.noTask')}</span>`;
 }
 

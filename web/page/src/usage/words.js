@@ -3,6 +3,13 @@ import { addWords } from '../words.js';
 addWords({
     'usage.title': ['Processor and memory', 'Procesador y memoria'],
     'usage.processor': ['Processor, in cores', 'Procesador, en núcleos'],
+    'usage.scaling': ['Scaling', 'Escalado'],
+    'usage.requests': ['Open requests', 'Peticiones abiertas'],
+    'usage.load': ['Load, in cores', 'Carga, en núcleos'],
+    'usage.tasks': ['Tasks', 'Tareas'],
+    'usage.range': ['from {min} to {max}', 'de {min} a {max}'],
+    'usage.held': ['It does not scale down now: {why}', 'Ahora no se reduce: {why}'],
+    'usage.noSteps': ['Its count has not changed yet.', 'Su número de tareas aún no ha cambiado.'],
     'usage.cores': ['Cores', 'Núcleos'],
     'usage.memory': ['Memory', 'Memoria'],
     'usage.capacity': ['of {amount}', 'de {amount}'],

@@ -183,6 +183,7 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(answer));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
+            case ManagerEffect.Measured _ -> {}
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);
             case ManagerEffect.OfMembers order -> log.change(this, order);
@@ -199,6 +200,7 @@ final class SimulatedManagerRole {
             case Upward.Heartbeat _ -> hear(new ManagerEvent.HeartbeatReceived(node, session));
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
             case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
+            case Upward.OfLoad(var report) -> hear(new ManagerEvent.LoadReported(node, session, report));
             case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->
                 ask(

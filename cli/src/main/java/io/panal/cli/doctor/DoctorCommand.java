@@ -33,6 +33,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +173,18 @@ public final class DoctorCommand implements Subcommand.Action {
         list.entries()
                 .forEach(entry ->
                         add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry)));
+        if (checks.getOrDefault("daemon", List.of()).isEmpty()
+                && checks.getOrDefault("runtime", List.of()).isEmpty()) {
+            String runtime = inTime(() -> engine.get("/info")).text("DefaultRuntime");
+            checks.put("new containers run by " + runtime, List.of());
+            if (runtime.equals("crun")) {
+                checks.computeIfPresent(
+                        "programs",
+                        (_, found) -> found.stream()
+                                .filter(Predicate.not(HostChecks.runc(host)::contains))
+                                .toList());
+            }
+        }
         if (isHere
                 && checks.getOrDefault("daemon", List.of()).isEmpty()
                 && inTime(() -> engine.get(OWN_NETWORKS)).isTrue("OpenRouter")) {

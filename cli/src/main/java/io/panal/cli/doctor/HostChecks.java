@@ -76,7 +76,7 @@ final class HostChecks {
     }
 
     /// Distributions add fixes to old versions. Only their changelog can tell, and only if it names the advisory.
-    private static List<Finding> runc(InspectedHost host) {
+    static List<Finding> runc(InspectedHost host) {
         String said = host.run("runc", "--version").out()
                 + host.run("/usr/sbin/runc", "--version").out();
         Matcher version = RUNC.matcher(said);
@@ -93,6 +93,6 @@ final class HostChecks {
                         new Finding(
                                 "runc %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
                                         .formatted(version.group(1), String.join(", ", open)),
-                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; until then, run only images that you trust"));
+                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; or install crun 1.27 or later, and restart the daemon; until then, run only images that you trust"));
     }
 }

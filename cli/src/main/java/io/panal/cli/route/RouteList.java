@@ -56,7 +56,8 @@ final class RouteList implements Subcommand.Action {
             row.put(
                     "Status",
                     SwarmRoutes.trouble(route, session.now())
-                            .or(() -> Optional.of("no task is ready").filter(_ -> route.number("Ready") == 0))
+                            .or(() -> Optional.of(route.isTrue("Asleep") ? "asleep" : "no task is ready")
+                                    .filter(_ -> route.number("Ready") == 0))
                             .orElse(route.has("End") ? "ok" : "getting a certificate"));
             if (isRoute || !arguments.isOn("quiet")) {
                 rows.add(row);

@@ -13,6 +13,7 @@ import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.Reasons;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.model.ScalePolicy;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +25,7 @@ final class ServiceWhy implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service why",
             "SERVICE",
-            "Say why tasks of a service do not run, node by node",
+            "Say why tasks of a service do not run, node by node, and how it scales",
             "",
             CommandUsage.Arity.ONE);
 
@@ -53,6 +54,9 @@ final class ServiceWhy implements Subcommand.Action {
         ProblemList.concerning(Set.of(service.text("ID")), engine).stream()
                 .filter(line -> !line.contains("`panal service why "))
                 .forEach(session.out()::println);
+        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
+            session.out().print(ScaleReport.of(engine.get("/panal/services/%s/scaling".formatted(service.text("ID")))));
+        }
         return 0;
     }
 

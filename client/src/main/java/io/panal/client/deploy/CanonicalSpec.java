@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.ScalePolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,6 +76,9 @@ final class CanonicalSpec {
         }
         absolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
         absolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
+        if (plain.strings("Labels").containsKey(ScalePolicy.MAX)) {
+            plain.tree("Mode.Replicated").map().remove("Replicas");
+        }
         JsonObject job = plain.tree("Mode.ReplicatedJob");
         if (job.has("MaxConcurrent") && !job.has("TotalCompletions")) {
             job.put("TotalCompletions", job.at("MaxConcurrent"));

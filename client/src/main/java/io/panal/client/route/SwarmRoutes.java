@@ -83,7 +83,8 @@ public final class SwarmRoutes {
                         "",
                         end,
                         route.isTrue("Own"),
-                        route.text("Problem"))
+                        route.text("Problem"),
+                        false)
                 .trouble(now);
     }
 

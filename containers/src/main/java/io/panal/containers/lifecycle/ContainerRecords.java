@@ -14,6 +14,7 @@ import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.Crun;
 import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.Runtimes;
 import io.panal.containers.specification.ImageMounts;
@@ -118,7 +119,7 @@ final class ContainerRecords {
         return options(runtime(plan));
     }
 
-    private Any options(Runtimes.Program runtime) {
+    private Any options(Runtimes.Program runtime) throws ContainersException {
         if (!runtime.isByRuncShim()) {
             return Any.getDefaultInstance();
         }
@@ -126,7 +127,7 @@ final class ContainerRecords {
                 .setTypeUrl(OPTIONS_TYPE)
                 .setValue(Options.newBuilder()
                         .setRoot(settings.runtimeRoot(runtime).toString())
-                        .setBinaryName(runtime.path())
+                        .setBinaryName(Crun.command(runtime, settings.data()))
                         .build()
                         .toByteString())
                 .build();
@@ -170,7 +171,7 @@ final class ContainerRecords {
         return labels;
     }
 
-    private Runtime.Builder shim(Runtimes.Program runtime) {
+    private Runtime.Builder shim(Runtimes.Program runtime) throws ContainersException {
         var shim = Runtime.newBuilder().setName(runtime.shim());
         return runtime.isByRuncShim() ? shim.setOptions(options(runtime)) : shim;
     }

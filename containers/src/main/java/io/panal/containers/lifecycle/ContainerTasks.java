@@ -90,8 +90,13 @@ final class ContainerTasks {
             create.setOptions(options);
         }
         try {
-            return Containerd.call(() -> containerd.tasks().create(create.build()))
-                    .getPid();
+            return containerd
+                    .shims()
+                    .join(
+                            container.plan().origin().owner().shim(),
+                            container.id(),
+                            () -> Containerd.call(() -> containerd.tasks().create(create.build()))
+                                    .getPid());
         } catch (ContainersException failed) {
             clear(container);
             // dockerd's words.
@@ -162,7 +167,10 @@ final class ContainerTasks {
                 DeleteTaskRequest.newBuilder().setContainerId(container.id()).build();
         for (int attempt = 1; ; attempt++) {
             try {
-                Containerd.remove(() -> containerd.tasks().delete(request));
+                containerd.shims().leave(container.plan().origin().owner().shim(), container.id(), () -> {
+                    Containerd.remove(() -> containerd.tasks().delete(request));
+                    return true;
+                });
                 streams(container).remove();
                 return;
             } catch (ContainersException refused) {

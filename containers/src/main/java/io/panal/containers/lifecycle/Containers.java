@@ -151,6 +151,11 @@ public final class Containers implements AutoCloseable {
         return new RuntimeWatch(containerd, tracked);
     }
 
+    /// The name of a group of tasks that share a shim, for a new one in this slot.
+    public String sharedShim(int slot) {
+        return containerd.shims().next(slot);
+    }
+
     /// Where containerd listens; monitoring agents ask it directly.
     public Path containerdSocket() {
         return containerd.socket();

@@ -123,7 +123,7 @@ public final class RuntimeWatch {
         Container container = suspect.container();
         Optional<ProcessHandle> shim = ProcessHandle.of(suspect.process().parent())
                 .filter(parent ->
-                        OrphanedShims.container(parent, containerd.socket()).equals(Optional.of(container.id())));
+                        OrphanedShims.container(parent, containerd.socket()).isPresent());
         boolean isOverdue =
                 silent.computeIfAbsent(container.id(), _ -> Stopwatch.started()).hasReached(BEFORE_KILL);
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
@@ -139,7 +139,7 @@ public final class RuntimeWatch {
         return about(
                 container,
                 "the shim of container %s does not answer, so its state and health are unknown",
-                shim.map(own -> "on that node, run `kill -9 %d`, which ends the container; a service replaces it"
+                shim.map(own -> "on that node, run `kill -9 %d`, which ends its containers; services replace theirs"
                                 .formatted(own.pid()))
                         .orElse("end its shim on that node"));
     }

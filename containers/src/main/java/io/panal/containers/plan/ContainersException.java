@@ -12,7 +12,7 @@ public final class ContainersException extends IOException {
 
     /// How runc and the shim say that `clone` has failed; a dump of Go's stacks may follow.
     private static final Pattern NO_PROCESS = Pattern.compile(
-            "(?i)pthread_create failed|failed to create new OS thread|(fork|spawn)[^\\n]{0,200}resource temporarily unavailable");
+            "(?i)pthread_create failed|failed to create new OS thread|(fork|spawn|clone)[^\\n]{0,200}resource temporarily unavailable");
 
     /// The kind of failure.
     public enum Reason {
@@ -36,7 +36,7 @@ public final class ContainersException extends IOException {
     }
 
     public ContainersException(StatusRuntimeException refused) {
-        super(messageOf(refused.getStatus()), refused);
+        super(Crun.inWordsOfRunc(messageOf(refused.getStatus())), refused);
         this.reason = reasonOf(refused.getStatus().getCode());
     }
 

@@ -16,6 +16,10 @@ public sealed interface Owner {
         return this instanceof OfTask || this instanceof Trial;
     }
 
+    default String shim() {
+        return "";
+    }
+
     /// A client of the Engine API has created it.
     record User() implements Owner {}
 
@@ -34,7 +38,14 @@ public sealed interface Owner {
     ///
     /// @param ports those of this node that lead to it, with their assigned numbers
     /// @param networks those in which the leader gave it an address, ordered by name
-    record OfTask(Id<Task> task, Id<Service> service, List<PortConfig> ports, Hooks hooks, List<Network> networks)
+    /// @param shim the group with which it shares a shim; empty if it has its own
+    record OfTask(
+            Id<Task> task,
+            Id<Service> service,
+            List<PortConfig> ports,
+            Hooks hooks,
+            List<Network> networks,
+            String shim)
             implements Owner {
         public OfTask {
             ports = List.copyOf(ports);

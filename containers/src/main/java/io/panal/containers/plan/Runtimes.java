@@ -19,13 +19,22 @@ public record Runtimes(Map<String, String> configured, String usual) {
 
     private static final String RUNC_SHIM = "io.containerd.runc.v2";
     /// Runtimes that accept runc's options and therefore use its shim.
-    private static final List<String> LIKE_RUNC = List.of("crun", "youki");
+    private static final List<String> LIKE_RUNC = List.of(Crun.NAME, "youki");
     /// Runtimes with shims of their own.
     private static final Map<String, String> SHIMS =
             Map.of("runsc", "io.containerd.runsc.v1", "kata", "io.containerd.kata.v2");
 
     public Runtimes {
         configured = Map.copyOf(configured);
+    }
+
+    /// The default if the configuration names none: crun, if this host has one without known escapes.
+    public static String quickest(Map<String, String> configured) {
+        return new Runtimes(configured, RUNC)
+                .find(Crun.NAME)
+                .filter(crun -> Crun.isSafe(crun.path()))
+                .map(_ -> Crun.NAME)
+                .orElse(RUNC);
     }
 
     /// Without any configured runtime.

@@ -50,6 +50,9 @@ public record RuntimeSpecification(
         linux(root.putObject("linux"));
         var annotations = root.putObject("annotations");
         further().annotations().forEach(annotations::put);
+        if (!plan.origin().owner().shim().isEmpty()) {
+            annotations.put("io.containerd.runc.v2.group", plan.origin().owner().shim());
+        }
         return JsonMapper.shared().writeValueAsBytes(root);
     }
 

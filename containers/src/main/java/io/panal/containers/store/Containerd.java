@@ -62,6 +62,7 @@ public final class Containerd implements AutoCloseable {
 
     private final Path socket;
     private final EventLoopGroup loop;
+    private final ShimGroups shims = new ShimGroups();
     private final ManagedChannel channel;
     private final Channel namespaced;
 
@@ -153,6 +154,10 @@ public final class Containerd implements AutoCloseable {
             channel.resetConnectBackoff();
             return false;
         }
+    }
+
+    public ShimGroups shims() {
+        return shims;
     }
 
     public ContainersBlockingStub containers() {

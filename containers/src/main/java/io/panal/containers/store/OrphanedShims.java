@@ -24,14 +24,17 @@ public final class OrphanedShims {
     public static void end(Path socket, Set<String> tasks) {
         ProcessHandle.allProcesses().forEach(process -> {
             var id = container(process, socket);
-            if (id.isPresent() && !tasks.contains(id.get())) {
+            // A shared shim keeps the name of its first container.
+            if (id.isPresent()
+                    && !tasks.contains(id.get())
+                    && process.children().findAny().isEmpty()) {
                 LOG.log(Level.INFO, () -> "ended shim without a task id=%s pid=%d".formatted(id.get(), process.pid()));
                 process.destroyForcibly();
             }
         });
     }
 
-    /// The id of the container whose shim a process is; empty if it is no shim of this containerd.
+    /// The id of the container that a shim was started for; empty if it is no shim of this containerd.
     public static Optional<String> container(ProcessHandle process, Path socket) {
         var words = List.of(CommandLines.of(process).split("\0"));
         boolean ours = words.stream().anyMatch(word -> word.endsWith(PROGRAM))

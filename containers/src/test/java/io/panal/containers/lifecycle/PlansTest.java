@@ -191,7 +191,8 @@ class PlansTest {
                                 List.of(new PortConfig(
                                         "web", PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST)),
                                 ServiceExtensions.Hooks.NONE,
-                                List.of(new Owner.OfTask.Network("n1", "back", "10.0.1.7"))),
+                                List.of(new Owner.OfTask.Network("n1", "back", "10.0.1.7")),
+                                "shared"),
                         request.config(),
                         request.hostConfig(),
                         Map.of()));

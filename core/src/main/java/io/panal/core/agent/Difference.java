@@ -90,7 +90,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
     }
 
     /// The index of the first element whose key is at least `wanted`.
-    private static <T, K extends Comparable<K>> int place(K wanted, List<T> list, int from, Function<T, K> key) {
+    static <T, K extends Comparable<K>> int place(K wanted, List<T> list, int from, Function<T, K> key) {
         int low = from;
         int high = list.size();
         while (low < high) {

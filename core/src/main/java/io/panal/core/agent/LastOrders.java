@@ -13,15 +13,18 @@ import java.util.function.UnaryOperator;
 /// fifty tasks with a config of 1 MB would exceed the size of a message.
 public final class LastOrders {
     private final boolean repeatsOverlays;
+    private final boolean repeatsBackends;
     private Optional<Assignments> last = Optional.empty();
 
     public LastOrders() {
-        this(false);
+        repeatsOverlays = false;
+        repeatsBackends = false;
     }
 
-    /// @param repeatsOverlays for a node of 0.1.0; see [OrderChanges#settings]
-    public LastOrders(boolean repeatsOverlays) {
-        this.repeatsOverlays = repeatsOverlays;
+    /// At the leader, for a node that may be of an older release.
+    public LastOrders(Upward.Hello node) {
+        repeatsOverlays = !node.keepsOverlays();
+        repeatsBackends = !node.keepsBackends();
     }
 
     /// At the leader: the message that gives the node these orders.
@@ -32,8 +35,8 @@ public final class LastOrders {
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
         if (former.isPresent()) {
-            OrderChanges changes =
-                    OrderChanges.between(former.get(), next, repeatsOverlays).withFiles(numbered);
+            OrderChanges changes = OrderChanges.between(former.get(), next, repeatsOverlays, repeatsBackends)
+                    .withFiles(numbered);
             return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
         }
         Assignments whole = next.withFiles(numbered);

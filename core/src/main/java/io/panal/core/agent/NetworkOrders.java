@@ -131,7 +131,7 @@ public record NetworkOrders(
     /// A service in a network.
     ///
     /// @param vip without prefix length; empty with dnsrr
-    /// @param backends addresses of the tasks that accept new connections
+    /// @param backends addresses of the tasks that accept new connections, in the order of [Backend#task]
     /// @param ports published on every node; only in the ingress network
     /// @param routes only in the ingress network
     /// @param authPorts see [io.panal.core.route.Routes#authPorts]
@@ -145,10 +145,11 @@ public record NetworkOrders(
             List<PortConfig> ports,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> authPorts,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Counted> counted) {
         public Balanced {
             aliases = List.copyOf(aliases);
-            backends = List.copyOf(backends);
+            backends = SharedList.copyOf(backends);
             ports = List.copyOf(ports);
             routes = List.copyOf(routes);
             authPorts = List.copyOf(authPorts);
@@ -162,7 +163,15 @@ public record NetworkOrders(
                 String vip,
                 List<Backend> backends,
                 List<PortConfig> ports) {
-            this(id, name, aliases, vip, backends, ports, List.of(), List.of(), false);
+            this(id, name, aliases, vip, backends, ports, List.of(), List.of(), false, Optional.empty());
+        }
+
+        Balanced withBackends(List<Backend> others) {
+            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted);
+        }
+
+        public boolean maySleep() {
+            return counted.filter(Counted::maySleep).isPresent();
         }
 
         /// The TCP ports of its tasks to which the nodes' proxies connect.
@@ -173,6 +182,11 @@ public record NetworkOrders(
             return used;
         }
     }
+
+    /// Marks a service whose requests the proxies count, because it scales by them.
+    ///
+    /// @param maySleep whether requests wait whenever it has no ready task
+    public record Counted(boolean maySleep) {}
 
     /// @param name the task's name: web.1.ID
     /// @param others its other names: the container's short id, and its host name
@@ -191,6 +205,11 @@ public record NetworkOrders(
 
         public Backend(String name, String ip, List<String> others) {
             this(name, ip, others, List.of(), false);
+        }
+
+        /// The task's id.
+        public String task() {
+            return name.substring(name.lastIndexOf('.') + 1);
         }
 
         /// Where this task listens for a route of its service.

@@ -1,5 +1,6 @@
 package io.panal.core.agent;
 
+import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
@@ -46,15 +47,58 @@ public record OrderChanges(
     }
 
     /// The changes in an overlay.
+    ///
+    /// @param backends by the id of a service that is in `services` without its backends: how these have changed
     public record Members(
-            Id<Network> network, Difference<Peer, String> peers, Difference<Balanced, Id<Service>> services) {
+            Id<Network> network,
+            Difference<Peer, String> peers,
+            Difference<Balanced, Id<Service>> services,
+            Map<String, Difference<Backend, String>> backends) {
+        private static Members between(Overlay before, Overlay after, boolean repeatsBackends) {
+            Map<String, Difference<Backend, String>> backends = new TreeMap<>();
+            var services = Difference.between(before.services(), after.services(), Balanced::id);
+            List<Balanced> put = new ArrayList<>();
+            for (Balanced service : services.put()) {
+                Optional<Balanced> former = repeatsBackends ? Optional.empty() : find(service, before);
+                former.ifPresent(own -> backends.put(
+                        service.id().value(), Difference.between(own.backends(), service.backends(), Backend::task)));
+                put.add(former.isPresent() ? service.withBackends(List.of()) : service);
+            }
+            return new Members(
+                    after.id(),
+                    Difference.between(before.peers(), after.peers(), Peer::ip),
+                    new Difference<>(put, services.gone()),
+                    backends);
+        }
+
+        private static Optional<Balanced> find(Balanced service, Overlay in) {
+            if (in.services() instanceof SharedList<?, Balanced> shared) {
+                return shared.find(service.id().value());
+            }
+            int at = Collections.binarySearch(in.services(), service, Comparator.comparing(Balanced::id));
+            return at < 0 ? Optional.empty() : Optional.of(in.services().get(at));
+        }
+
+        private List<Balanced> servicesAfter(Overlay before) {
+            List<Balanced> put = services.put().stream()
+                    .map(service -> Optional.ofNullable(
+                                    backends.get(service.id().value()))
+                            .map(change -> service.withBackends(change.on(
+                                    find(service, before).orElseThrow().backends(), Backend::task)))
+                            .orElse(service))
+                    .toList();
+            return new Difference<>(put, services.gone()).on(before.services(), Balanced::id);
+        }
+
         private boolean isEmpty() {
             return peers.isEmpty() && services.isEmpty();
         }
     }
 
     /// @param repeatsOverlays whether the node needs all overlays in `rest`
-    static OrderChanges between(Assignments former, Assignments next, boolean repeatsOverlays) {
+    /// @param repeatsBackends whether it needs all backends of a changed service
+    static OrderChanges between(
+            Assignments former, Assignments next, boolean repeatsOverlays, boolean repeatsBackends) {
         List<Overlay> had = former.network().overlays();
         Difference<Overlay, Id<Network>> changed =
                 Difference.between(had, next.network().overlays(), Overlay::id);
@@ -63,10 +107,7 @@ public record OrderChanges(
         for (Overlay overlay : changed.put()) {
             int at = Collections.binarySearch(had, overlay, Comparator.comparing(Overlay::id));
             Overlay before = at < 0 ? bare(overlay) : had.get(at);
-            Members members = new Members(
-                    overlay.id(),
-                    Difference.between(before.peers(), overlay.peers(), Peer::ip),
-                    Difference.between(before.services(), overlay.services(), Balanced::id));
+            Members members = Members.between(before, overlay, repeatsBackends);
             if (!members.isEmpty()) {
                 overlays.add(members);
             }
@@ -120,8 +161,7 @@ public record OrderChanges(
                     members == null
                             ? overlay.with(before.peers(), before.services())
                             : overlay.with(
-                                    members.peers().on(before.peers(), Peer::ip),
-                                    members.services().on(before.services(), Balanced::id)));
+                                    members.peers().on(before.peers(), Peer::ip), members.servicesAfter(before)));
         }
         Lists lists = new Lists(
                 next,

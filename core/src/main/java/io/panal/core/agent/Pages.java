@@ -69,6 +69,14 @@ public final class Pages<T> {
         return isChanged ? new Pages<>(key, next) : this;
     }
 
+    Optional<T> find(String wanted) {
+        List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(wanted));
+        int at = Difference.place(wanted, page, 0, key);
+        return at < page.size() && key.apply(page.get(at)).equals(wanted)
+                ? Optional.of(page.get(at))
+                : Optional.empty();
+    }
+
     private String firstKey(int page) {
         return key.apply(pages.get(page).getFirst());
     }

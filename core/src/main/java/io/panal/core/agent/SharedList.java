@@ -37,6 +37,10 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return all.get();
     }
 
+    Optional<T> find(String key) {
+        return pages.find(key).flatMap(part);
+    }
+
     @Override
     public T get(int index) {
         return all().get(index);

@@ -19,20 +19,22 @@ public sealed interface Upward {
     /// @param address at which other nodes reach this one; if empty, the leader uses the connection's address
     /// @param managerAddress its address for consensus, host:port; empty on a worker
     /// @param keepsOverlays whether it understands [OrderChanges#settings]; false for 0.1.0
+    /// @param keepsBackends whether it understands [OrderChanges.Members#backends]
     /// @param report empty from 0.1.0
     record Hello(
             Node.Description description,
             String address,
             String managerAddress,
             boolean keepsOverlays,
+            boolean keepsBackends,
             Optional<Membership.Report> report)
             implements Upward {
         public Hello(Node.Description description, String address, String managerAddress) {
-            this(description, address, managerAddress, true, Optional.empty());
+            this(description, address, managerAddress, true, true, Optional.empty());
         }
 
         public Hello(Node.Description description, String address, Membership.Report report) {
-            this(description, address, report.managerAddress(), true, Optional.of(report));
+            this(description, address, report.managerAddress(), true, true, Optional.of(report));
         }
 
         public Hello {
@@ -102,6 +104,13 @@ public sealed interface Upward {
     record OfVolumes(VolumeReports reports) implements Upward {
         public OfVolumes {
             Objects.requireNonNull(reports, "a message about volumes needs reports");
+        }
+    }
+
+    /// Comes regularly while a service that scales is awake, and at once when a request waits for one.
+    record OfLoad(LoadReport report) implements Upward {
+        public OfLoad {
+            Objects.requireNonNull(report, "a message about load needs a report");
         }
     }
 

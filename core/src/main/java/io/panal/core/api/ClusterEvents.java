@@ -160,6 +160,11 @@ public final class ClusterEvents {
 
     private static void compare(Map<String, String> told, Service old, Service service) {
         pair(told, "replicas", replicas(old), replicas(service));
+        if (service.spec().replicas() != old.spec().replicas()) {
+            service.scaling()
+                    .filter(own -> own.baseVersion() > 0 && !own.steps().isEmpty())
+                    .ifPresent(own -> told.put("reason", own.steps().getLast().reason()));
+        }
         pair(told, "image", image(old), image(service));
         // If the next change of a service clears an update's status, this is not a new state of the update.
         if (service.updateStatus().isPresent()) {

@@ -7,6 +7,8 @@ import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Node;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
@@ -75,7 +77,8 @@ final class ServiceProblems {
                 .flatMap(slot -> ofSlot(service, slot).stream())
                 .findFirst()
                 .or(() -> paused(service))
-                .or(() -> nowhere(service));
+                .or(() -> nowhere(service))
+                .or(() -> overloaded(service));
     }
 
     private Optional<Problem> ofSlot(Service service, List<Task> slot) {
@@ -260,6 +263,18 @@ final class ServiceProblems {
                                 service.meta().updatedAt(),
                                 status.message(),
                                 "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"));
+    }
+
+    private Optional<Problem> overloaded(Service service) {
+        return service.scaling()
+                .flatMap(Scaling::overload)
+                .flatMap(need -> found(
+                        service,
+                        need.at(),
+                        "it stays at its maximum of %d, and its load needs more (%s)"
+                                .formatted(service.spec().replicas(), need.reason()),
+                        "if the nodes have room, run `docker service update --label-add " + ScalePolicy.MAX + "="
+                                + need.count() + " %s`, and change its stack's file too"));
     }
 
     private Optional<Problem> nowhere(Service service) {

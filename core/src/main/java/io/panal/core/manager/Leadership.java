@@ -10,6 +10,7 @@ import io.panal.core.manager.control.Control;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
+import io.panal.core.manager.scaler.Scaler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
@@ -61,6 +62,7 @@ final class Leadership {
     private Optional<Instant> doubtful = Optional.empty();
     private final Sweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
+    private final Scaler scaler = new Scaler();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
     private int batchChanges;
@@ -110,6 +112,7 @@ final class Leadership {
     void clockJumped(Duration by) {
         Duration leap = time.clockJumped(by);
         dispatcher.leapt(leap, time.jumps());
+        scaler.beginAnew();
         doubtful = doubtful.map(until -> until.plus(leap));
         beginAnew();
         overdue = Instant.EPOCH;
@@ -174,6 +177,12 @@ final class Leadership {
 
     void paused(Id<Node> node, String session, Instant now) {
         dispatcher.paused(node, session, view, time(now));
+    }
+
+    void reported(ManagerEvent.LoadReported event, Instant now) {
+        if (dispatcher.isCurrent(event.node(), event.session())) {
+            scaler.reported(event.node(), event.report(), view, time(now));
+        }
     }
 
     void answered(Map<Id<Node>, Duration> ago) {
@@ -248,6 +257,7 @@ final class Leadership {
                     || !agenda.isIdle()
                     || members.hasNews()
                     || postponed
+                    || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
                 turn(now, effects);
@@ -268,6 +278,7 @@ final class Leadership {
                 effects.add(new ManagerEffect.Reply(asked.request(), answer));
             }
         }
+        scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
         overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
@@ -293,6 +304,7 @@ final class Leadership {
             (agenda.isIdle() && !postponed ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
             times.add(volumes.wakeAt());
+            scaler.wakeAt(view).ifPresent(times::add);
             times.add(dispatcher.overdueAt(view));
         }
         return times.stream().min(Instant::compareTo).map(time::clockAt);

@@ -73,6 +73,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
                 leadership.ifPresent(own -> own.dispatcher().reported(reported, own.time(now)));
             case ManagerEvent.VolumesReported reported ->
                 leadership.ifPresent(own -> own.dispatcher().reported(reported));
+            case ManagerEvent.LoadReported reported -> leadership.ifPresent(own -> own.reported(reported, now));
             case Connected(Id<Node> node, String session, long generation) ->
                 leadership.ifPresent(own -> own.connected(node, session, generation, now));
             case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(own -> own.answered(ago));

@@ -2,10 +2,13 @@ package io.panal.core.manager;
 
 import io.panal.core.agent.Assignments;
 import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.store.Batch;
 import java.util.List;
+import java.util.Map;
 
 /// Work that a manager asks its node to do.
 public sealed interface ManagerEffect {
@@ -34,4 +37,7 @@ public sealed interface ManagerEffect {
 
     /// Make another member the leader.
     record HandOver(Id<Node> to) implements OfMembers {}
+
+    /// Keep these for clients who ask, in place of the former ones.
+    record Measured(Map<Id<Service>, LoadHistory> services) implements ManagerEffect {}
 }

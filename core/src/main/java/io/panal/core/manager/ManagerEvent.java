@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.control.Command;
@@ -65,6 +66,8 @@ public sealed interface ManagerEvent {
             reports = List.copyOf(reports);
         }
     }
+
+    record LoadReported(Id<Node> node, String session, LoadReport report) implements ManagerEvent {}
 
     record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements ManagerEvent {}
 

@@ -27,7 +27,8 @@ public record Service(
         Optional<UpdateStatus> updateStatus,
         Optional<JobStatus> jobStatus,
         Optional<Rebalance> rebalance,
-        Optional<Deployment> deployment)
+        Optional<Deployment> deployment,
+        Optional<Scaling> scaling)
         implements Stored<Service> {
 
     /// @param now the start of a job's first run
@@ -35,7 +36,7 @@ public record Service(
         return new Service(
                 id,
                 Meta.UNSTAMPED,
-                spec,
+                spec.withScaledCount(spec.replicas()),
                 revision,
                 Optional.empty(),
                 Endpoint.NONE,
@@ -46,6 +47,7 @@ public record Service(
                         Optional.of(new JobStatus(0, Optional.of(now), Optional.empty()));
                 },
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -55,14 +57,15 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                next,
+                next.withScaledCount(spec.replicas()),
                 nextRevision,
                 Optional.of(spec),
                 endpoint,
                 Optional.empty(),
                 jobStatus,
                 rebalanceUnderWay(),
-                deployment);
+                deployment,
+                scalingUnder(next));
     }
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
@@ -70,14 +73,15 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                former,
+                former.withScaledCount(spec.replicas()),
                 formerRevision,
                 Optional.of(spec),
                 endpoint,
                 Optional.of(status),
                 jobStatus,
                 rebalance,
-                deployment);
+                deployment,
+                scalingUnder(former));
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
@@ -85,19 +89,57 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                former,
+                former.withScaledCount(spec.replicas()),
                 formerRevision,
                 Optional.empty(),
                 endpoint,
                 Optional.of(status),
                 jobStatus,
                 rebalance,
-                deployment);
+                deployment,
+                scalingUnder(former));
+    }
+
+    private Optional<Scaling> scalingUnder(ServiceSpec next) {
+        return scaling.filter(_ -> next.scalePolicy().isPresent())
+                .map(own -> own.withBaseVersion(0))
+                .map(own -> next.scalePolicy().equals(spec.scalePolicy()) ? own : own.withOverload(Optional.empty()));
+    }
+
+    /// The leader has followed the load. That is no update: the previous spec stays.
+    public Service scaled(long count, Scaling next) {
+        return new Service(
+                id,
+                meta,
+                spec.withScaledCount(count),
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                jobStatus,
+                rebalance,
+                deployment,
+                Optional.of(
+                        next.baseVersion() > 0
+                                ? next
+                                : next.withBaseVersion(meta.version().index())));
+    }
+
+    /// Whether no user has changed it after this version, and the leader has scaled it.
+    public boolean isOnlyScaledSince(long version) {
+        return version <= meta.version().index()
+                && scaling.filter(own -> own.baseVersion() > 0 && own.baseVersion() <= version)
+                        .isPresent();
+    }
+
+    /// Whether it has no tasks until its next request.
+    public boolean isAsleep() {
+        return spec.replicas() == 0 && spec.scalePolicy().isPresent();
     }
 
     public Service endowed(Endpoint given) {
         return new Service(
-                id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance, deployment);
+                id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance, deployment, scaling);
     }
 
     public Service updating(UpdateStatus status) {
@@ -111,7 +153,8 @@ public record Service(
                 Optional.of(status),
                 jobStatus,
                 rebalance,
-                deployment);
+                deployment,
+                scaling);
     }
 
     public Service rebalancing(Rebalance next) {
@@ -125,7 +168,8 @@ public record Service(
                 updateStatus,
                 jobStatus,
                 Optional.of(next),
-                deployment);
+                deployment,
+                scaling);
     }
 
     public Service withDeployment(Deployment next) {
@@ -139,7 +183,8 @@ public record Service(
                 updateStatus,
                 jobStatus,
                 rebalance,
-                Optional.of(next));
+                Optional.of(next),
+                scaling);
     }
 
     public Optional<Rebalance> rebalanceUnderWay() {
@@ -158,7 +203,8 @@ public record Service(
                 updateStatus,
                 Optional.of(next),
                 rebalance,
-                deployment);
+                deployment,
+                scaling);
     }
 
     /// Makes a new job wait for the first time of its schedule.
@@ -169,7 +215,17 @@ public record Service(
     @Override
     public Service stamped(Meta stamp) {
         return new Service(
-                id, stamp, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, rebalance, deployment);
+                id,
+                stamp,
+                spec,
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                jobStatus,
+                rebalance,
+                deployment,
+                scaling);
     }
 
     /// @param spec for which ports and addresses were allocated; if it differs from the service's spec, they must

@@ -51,13 +51,17 @@ public record ServiceExtensions(
             return NONE;
         }
         for (String name : labels.keySet()) {
-            if (name.startsWith(PREFIX) && !SUBJECTS.contains(name) && !(name + ".").startsWith(RouteLabels.PREFIX)) {
-                throw new Malformed("label %s is not known: the labels with the prefix %s are %s, %s"
-                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), Route.LABEL));
+            if (name.startsWith(PREFIX)
+                    && !SUBJECTS.contains(name)
+                    && !name.startsWith(ScalePolicy.PREFIX)
+                    && !(name + ".").startsWith(RouteLabels.PREFIX)) {
+                throw new Malformed("label %s is not known: the labels with the prefix %s are %s, %s, %s*"
+                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), Route.LABEL, ScalePolicy.PREFIX));
             }
         }
         try {
             var _ = new RouteLabels(labels).routes();
+            var _ = ScalePolicy.checked(labels);
         } catch (IllegalArgumentException wrong) {
             throw new Malformed(String.valueOf(wrong.getMessage()));
         }

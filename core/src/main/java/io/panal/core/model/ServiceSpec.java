@@ -43,6 +43,24 @@ public record ServiceSpec(
         return ServiceExtensions.readable(labels);
     }
 
+    /// 0 for a global service or a job.
+    public long replicas() {
+        return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
+    }
+
+    public Optional<ScalePolicy> scalePolicy() {
+        return mode instanceof Mode.Replicated ? ScalePolicy.of(labels) : Optional.empty();
+    }
+
+    /// The spec with so many replicas, within the limits of its [#scalePolicy]; the same spec if it has none.
+    public ServiceSpec withScaledCount(long count) {
+        return scalePolicy()
+                .map(policy -> new Mode.Replicated(Optional.of(Math.clamp(count, policy.min(), policy.max()))))
+                .map(next -> new ServiceSpec(
+                        name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec))
+                .orElse(this);
+    }
+
     public RouteClaim routeClaim() {
         RouteClaim claim = RouteClaim.of(labels);
         if (!claim.equals(RouteClaim.NONE)) {

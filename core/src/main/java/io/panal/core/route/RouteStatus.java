@@ -33,7 +33,8 @@ public record RouteStatus(
         String issuer,
         Optional<Instant> end,
         boolean own,
-        String problem) {
+        String problem,
+        boolean asleep) {
 
     /// No authority sends reminders any more.
     private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
@@ -57,7 +58,8 @@ public record RouteStatus(
         for (Service service : view.servicesClaimingRoutes()) {
             RouteClaim claim = Routes.served(service.spec(), view);
             if (!claim.problem().isEmpty() && claim.routes().isEmpty()) {
-                all.add(new RouteStatus("", service.spec().name(), 0, 0, "", Optional.empty(), false, claim.problem()));
+                all.add(new RouteStatus(
+                        "", service.spec().name(), 0, 0, "", Optional.empty(), false, claim.problem(), false));
             }
             long ready = ready(service, view);
             for (Route route : claim.routes()) {
@@ -77,7 +79,7 @@ public record RouteStatus(
     }
 
     private RouteStatus withProblem(String why) {
-        return new RouteStatus(name, service, port, ready, issuer, end, own, why);
+        return new RouteStatus(name, service, port, ready, issuer, end, own, why, asleep);
     }
 
     private static Optional<String> closedByAuth(Route route, RouteClaim claim, View view) {
@@ -117,6 +119,7 @@ public record RouteStatus(
                         ? why
                         : failure.map(own -> "%s (next attempt at %s)"
                                         .formatted(own.why(), own.retryAt().truncatedTo(ChronoUnit.SECONDS)))
-                                .orElse(""));
+                                .orElse(""),
+                service.isAsleep());
     }
 }

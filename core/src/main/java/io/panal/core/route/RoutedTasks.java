@@ -4,6 +4,7 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Route;
+import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
@@ -22,13 +23,16 @@ public final class RoutedTasks {
     private RoutedTasks() {}
 
     /// Whether a service without a ready task should get one soon: an update, a rollback or a drain has stopped the
-    /// last one. After a crash nobody knows.
+    /// last one. After a crash nobody knows. A service that may sleep gets one on demand.
     public static boolean isReplacing(Service service, View view) {
         boolean wantsTasks = switch (service.spec().mode()) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
             case ServiceSpec.Mode.Global _ -> true;
             case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ -> false;
         };
+        if (service.spec().scalePolicy().filter(ScalePolicy::maySleep).isPresent()) {
+            return true;
+        }
         boolean isUpdating = service.updateStatus()
                 .map(Service.UpdateStatus::state)
                 .filter(state -> state == Service.UpdateState.UPDATING || state == Service.UpdateState.ROLLBACK_STARTED)

@@ -1,7 +1,7 @@
 package io.panal.core.schedule;
 
-import java.time.Duration;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -87,24 +87,25 @@ public final class Cron {
     }
 
     /// Only where clocks change, the order of local times is not that of their instants.
-private Optional<Instant> first(LocalDate date, Instant after) {
-    Instant dayBefore = date.minusDays(1).atStartOfDay(zone).toInstant();
-    if (Optional.ofNullable(zone.getRules().nextTransition(dayBefore))
-            .filter(change -> change.getInstant().isBefore(dayBefore.plus(Duration.ofDays(3)))).isPresent()) {
-        return times(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
-    }
-    LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
-    int passed = date.equals(shown.toLocalDate()) ? shown.getHour() * 60 + shown.getMinute() : -1;
-    for (int at : hour.values()) {
-        Integer past = minute.values().higher(passed - at * 60);
-        if (past != null) {
-            return Optional.of(date.atTime(at, past).atZone(zone).toInstant());
+    private Optional<Instant> first(LocalDate date, Instant after) {
+        Instant dayBefore = date.minusDays(1).atStartOfDay(zone).toInstant();
+        if (Optional.ofNullable(zone.getRules().nextTransition(dayBefore))
+                .filter(change -> change.getInstant().isBefore(dayBefore.plus(Duration.ofDays(3))))
+                .isPresent()) {
+            return times(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
         }
+        LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
+        int passed = date.equals(shown.toLocalDate()) ? shown.getHour() * 60 + shown.getMinute() : -1;
+        for (int at : hour.values()) {
+            Integer past = minute.values().higher(passed - at * 60);
+            if (past != null) {
+                return Optional.of(date.atTime(at, past).atZone(zone).toInstant());
+            }
+        }
+        return Optional.empty();
     }
-    return Optional.empty();
-}
 
-/// As in crontab(5): if both fields for days are restricted, a day needs to match only one of them.
+    /// As in crontab(5): if both fields for days are restricted, a day needs to match only one of them.
     private boolean isDay(LocalDate date) {
         boolean inMonth = day.holds(date.getDayOfMonth());
         boolean inWeek = weekday.holds(date.getDayOfWeek().getValue() % 7);

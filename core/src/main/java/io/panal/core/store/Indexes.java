@@ -55,6 +55,7 @@ final class Indexes {
 
     static final String WAITING = "waiting";
     static final String EVERYWHERE = "everywhere";
+    static final String SCALING = "scaling";
     static final String INGRESS = "ingress";
     static final String MANAGER = "manager";
     static final String WITH_LOG = "with log";
@@ -278,7 +279,9 @@ final class Indexes {
     private static List<String> standing(Service service) {
         return switch (service.spec().mode()) {
             case Mode.Global _, Mode.GlobalJob _ -> List.of(EVERYWHERE);
-            case Mode.Replicated _, Mode.ReplicatedJob _ -> List.of();
+            case Mode.Replicated mode ->
+                mode.count() > 0 && service.spec().scalePolicy().isPresent() ? List.of(SCALING) : List.of();
+            case Mode.ReplicatedJob _ -> List.of();
         };
     }
 

@@ -328,6 +328,11 @@ public final class View {
         return services().under(Indexes.BY_STANDING, Indexes.EVERYWHERE);
     }
 
+    /// The services that scale by load, and are awake.
+    public Collection<Service> servicesScaling() {
+        return services().under(Indexes.BY_STANDING, Indexes.SCALING);
+    }
+
     /// The services that have or request this published port.
     public Collection<Service> servicesAt(PortConfig.Protocol protocol, int publishedPort) {
         return services().under(Indexes.BY_PORT, Indexes.port(protocol, publishedPort));

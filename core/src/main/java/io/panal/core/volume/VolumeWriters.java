@@ -110,7 +110,8 @@ public final class VolumeWriters {
                 .find(next.id())
                 .filter(own -> isActive(own, view))
                 .isPresent();
-        boolean isIdle = next.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0;
+        boolean isIdle =
+                next.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0 && !next.isAsleep();
         return VolumeUse.all(next)
                 .filter(use -> use.isWritable() && !isIdle)
                 .flatMap(use -> severalTasks(next, use, view)
@@ -182,7 +183,7 @@ public final class VolumeWriters {
 
     private static boolean isActive(Service service, View view) {
         return switch (service.spec().mode()) {
-            case ServiceSpec.Mode.Replicated mode -> mode.count() > 0;
+            case ServiceSpec.Mode.Replicated mode -> mode.count() > 0 || service.isAsleep();
             case ServiceSpec.Mode.Global _ -> true;
             case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ ->
                 service.spec().extensions().schedule().isPresent()

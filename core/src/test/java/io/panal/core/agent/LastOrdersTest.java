@@ -41,7 +41,7 @@ class LastOrdersTest {
                 List.of());
         byte[] greeting = Codec.BINARY.write(Map.of("Hello", new FirstHello(description, "", "")));
         var hello = (Upward.Hello) Codec.BINARY.read(greeting, Upward.class);
-        LastOrders leader = new LastOrders(!hello.keepsOverlays());
+        LastOrders leader = new LastOrders(hello);
         heard(leader.told("session", any(1)));
 
         for (int generation = 2; generation < 50; generation++) {
@@ -50,6 +50,8 @@ class LastOrdersTest {
 
             assertThat(news.changes().rest().network().overlays())
                     .hasSameSizeAs(next.network().overlays());
+            assertThat(news.changes().overlays())
+                    .allMatch(members -> members.backends().isEmpty());
             assertThat(heard(news)).isEqualTo(next);
         }
     }
@@ -250,5 +252,32 @@ class LastOrdersTest {
         assertThatThrownBy(() -> heard(next))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("does not have");
+    }
+
+    @Test
+    void aKnownServiceIsSentWithoutTheBackendsThatStay() {
+        Assignments former = heard(manager.told("session", any(1)));
+        int spared = 0;
+        for (int generation = 2; generation < 50; generation++) {
+            var news = (Downward.Changes) manager.told("session", any(generation));
+            for (OrderChanges.Members members : news.changes().overlays()) {
+                for (NetworkOrders.Balanced sent : members.services().put()) {
+                    List<NetworkOrders.Backend> known = former.network().overlays().stream()
+                            .filter(own -> own.id().equals(members.network()))
+                            .flatMap(own -> own.services().stream())
+                            .filter(own -> own.id().equals(sent.id()))
+                            .flatMap(own -> own.backends().stream())
+                            .toList();
+                    if (!known.isEmpty()) {
+                        spared++;
+                        assertThat(sent.backends()).isEmpty();
+                        assertThat(members.backends().get(sent.id().value()).put())
+                                .doesNotContainAnyElementsOf(known);
+                    }
+                }
+            }
+            former = heard(news);
+        }
+        assertThat(spared).isPositive();
     }
 }

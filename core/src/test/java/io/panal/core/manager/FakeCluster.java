@@ -241,7 +241,7 @@ final class FakeCluster {
                                         assign.assignments().generation()));
                             }
                         });
-            case ManagerEffect.EndSession _, ManagerEffect.OfMembers _ -> {}
+            case ManagerEffect.EndSession _, ManagerEffect.Measured _, ManagerEffect.OfMembers _ -> {}
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Inspects the TCP sockets of a namespace, and closes connections to hosts that have failed.
 ///
@@ -99,6 +100,24 @@ public final class TcpSockets implements Closeable {
 
     /// Whether a connection to an IPv4 address and port is established, or is being opened.
     public boolean isConnectedTo(InetSocketAddress peer) throws IOException {
+        return connectionsTo(List.of(peer)) > 0;
+    }
+
+    /// Counts such connections to several peers.
+    public int connectionsTo(List<InetSocketAddress> peers) throws IOException {
+        int count = 0;
+        for (var port : peers.stream()
+                .collect(Collectors.groupingBy(
+                        InetSocketAddress::getPort,
+                        Collectors.mapping(
+                                peer -> ByteBuffer.wrap(peer.getAddress().getAddress()), Collectors.toSet())))
+                .entrySet()) {
+            count += connectionsTo(port.getKey(), port.getValue());
+        }
+        return count;
+    }
+
+    private int connectionsTo(int port, Set<ByteBuffer> addresses) throws IOException {
         // The kernel selects by the port, but not by the address.
         NetlinkMessage question = new NetlinkMessage("list TCP connections", FIND, 0)
                 .fixed8(AF_INET)
@@ -106,12 +125,11 @@ public final class TcpSockets implements Closeable {
                 .fixed16(0)
                 .fixed32(1 << ESTABLISHED | 1 << CONNECTING)
                 .fixed(ByteBuffer.allocate(SOCKET_BYTES)
-                        .putShort(2, (short) peer.getPort())
+                        .putShort(2, (short) port)
                         .array());
-        var address = ByteBuffer.wrap(peer.getAddress().getAddress());
-        return netlink.dump(question).stream()
-                .anyMatch(reply ->
-                        reply.body().slice(ADDRESS_OFFSET + ADDRESS_BYTES, 4).equals(address));
+        return (int) netlink.dump(question).stream()
+                .filter(reply -> addresses.contains(reply.body().slice(ADDRESS_OFFSET + ADDRESS_BYTES, 4)))
+                .count();
     }
 
     /// The time since the peer's kernel last sent data or an acknowledgement.

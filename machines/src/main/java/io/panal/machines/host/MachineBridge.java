@@ -163,7 +163,7 @@ final class MachineBridge {
         return script.replace("TABLE", table(name()))
                 .replace("NETWORK", subnet.cidr())
                 .replace("GATEWAY", subnet.toString())
-.replace("HARDWARE", subnet.network().hardwareAddress())
+                .replace("HARDWARE", subnet.network().hardwareAddress())
                 .replace("DRAFT", "panald" + subnet.network().hex())
                 .replace("BRIDGE", name())
                 .replace("ALIAS", HostCommand.word(alias(site)));

@@ -58,8 +58,8 @@ final class ContainerSettings {
                 configuration.value("runtimes").properties()) {
             programs.put(runtime.getKey(), program(runtime.getKey(), runtime.getValue()));
         }
-        var runtimes =
-                new Runtimes(programs, configuration.text("default-runtime").orElse(Runtimes.RUNC));
+        var runtimes = new Runtimes(
+                programs, configuration.text("default-runtime").orElseGet(() -> Runtimes.quickest(programs)));
         if (!runtimes.knows(runtimes.usual())) {
             throw new IOException("default-runtime: this host has no runtime %s; name its program with runtimes"
                     .formatted(runtimes.usual()));

@@ -125,7 +125,7 @@ public final class Engine implements Handler, AutoCloseable {
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))
                 .routes(router);
         new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
-        new UsageCalls(parts.swarm(), new SwarmUsage(parts.usages())).routes(router);
+        new UsageCalls(parts.swarm(), new SwarmUsage(parts.usages()), parts.health()).routes(router);
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);

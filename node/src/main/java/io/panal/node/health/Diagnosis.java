@@ -2,6 +2,8 @@ package io.panal.node.health;
 
 import io.panal.core.health.Problem;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
 import java.io.IOException;
 import java.util.List;
 
@@ -14,6 +16,13 @@ public record Diagnosis(String scope, Problem.Subject node, List<Problem> proble
     public interface Source {
         /// @param isFresh whether this host is checked again first
         Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException;
+
+        /// Asks the leader for a service's [io.panal.core.health.ScaleStatus].
+        ///
+        /// @return JSON; empty if the service does not scale by load
+        default byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
+            return new byte[0];
+        }
 
         /// Has the leader send a test to a receiver of alerts.
         ///

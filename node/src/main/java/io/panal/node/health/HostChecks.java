@@ -28,7 +28,7 @@ final class HostChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostChecks.class.getName());
 
     /// With the longest delay of [ConditionHistory], a fault is named within 30 s.
-private static final Duration WHILE_WELL = Duration.ofSeconds(15);
+    private static final Duration WHILE_WELL = Duration.ofSeconds(15);
 
     private static final Duration WHILE_ILL = Duration.ofSeconds(2);
     private static final Duration CHECK = Duration.ofSeconds(15);

@@ -7,6 +7,7 @@ import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -47,6 +48,11 @@ final class LeaderHealth {
         return receiver.getBytes(StandardCharsets.UTF_8);
     }
 
+    /// No receiver's name has a slash. The answer is JSON, or empty if the service does not scale.
+    static byte[] scaling(Id<Service> service) {
+        return ("/" + service).getBytes(StandardCharsets.UTF_8);
+    }
+
     static Reply read(byte[] answer) {
         try {
             return Codec.BINARY.read(answer, Reply.class);
@@ -60,6 +66,11 @@ final class LeaderHealth {
             return Codec.BINARY.write(new Reply(true, problems(), ""));
         }
         String name = new String(question, StandardCharsets.UTF_8);
+        if (name.startsWith("/")) {
+            return role.scaling(new Id<>(name.substring(1)))
+                    .map(Codec.JSON::write)
+                    .orElse(new byte[0]);
+        }
         String error = role.view().alertSecrets().stream()
                 .filter(secret -> secret.spec().name().equals(name))
                 .findFirst()

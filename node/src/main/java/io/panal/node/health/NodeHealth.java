@@ -15,6 +15,7 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
+import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.time.Deadline;
@@ -222,14 +223,21 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     @Override
-    public void testAlert(String receiver) throws IOException, InterruptedException {
+    public byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
+        return askLeader(LeaderHealth.scaling(service), LEADER);
+    }
+
+    private byte[] askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
         SwarmNode node = running.orElseThrow().node();
         View _ = node.view();
         Optional<ManagerRole> role = node.manager();
-        Optional<byte[]> given =
-                role.isEmpty() ? Optional.empty() : role.get().askLeader(LeaderHealth.test(receiver), TEST);
-        LeaderHealth.Reply reply =
-                given.map(LeaderHealth::read).orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
+        Optional<byte[]> given = role.isEmpty() ? Optional.empty() : role.get().askLeader(question, timeout);
+        return given.orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
+    }
+
+    @Override
+    public void testAlert(String receiver) throws IOException, InterruptedException {
+        LeaderHealth.Reply reply = LeaderHealth.read(askLeader(LeaderHealth.test(receiver), TEST));
         if (!reply.isUnderstood() || !reply.error().isEmpty()) {
             throw new HttpRefusal(
                     502, reply.isUnderstood() ? reply.error() : "the leader's release sends no alerts: upgrade it");

@@ -19,12 +19,14 @@ import io.panal.consensus.log.SecurePort;
 import io.panal.consensus.log.StateAndListener;
 import io.panal.consensus.log.Submission;
 import io.panal.core.health.Observation;
+import io.panal.core.health.ScaleStatus;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Voters;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
@@ -308,6 +310,11 @@ public final class ManagerRole implements AutoCloseable {
     /// @return empty if no leader was found in time
     public Optional<byte[]> askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
         return requests.ask(question, answers, Deadline.after(timeout));
+    }
+
+    /// Only the leader has measured anything.
+    public Optional<ScaleStatus> scaling(Id<Service> id) {
+        return view().services().find(id).flatMap(service -> ScaleStatus.of(service, runtime.loadOf(id), observe()));
     }
 
     public Observation observe() {

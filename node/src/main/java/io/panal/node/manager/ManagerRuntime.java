@@ -15,6 +15,7 @@ import io.panal.core.SteadyTime;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.LastOrders;
+import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.agent.VolumeReports;
@@ -28,11 +29,13 @@ import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.member.SessionAdmission;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Voters;
 import io.panal.core.sharing.NodeWord;
 import io.panal.core.store.Batch;
@@ -95,6 +98,9 @@ public final class ManagerRuntime implements AutoCloseable {
     /// An image has some dozens of layers, and a node asks about some hundreds of images at a time.
     private static final int IMAGES_BYTES_MAX = 1 << 20;
 
+    /// Enough for all routes of a swarm.
+    private static final int LOAD_BYTES_MAX = 1 << 20;
+
     /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
@@ -138,6 +144,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
     private volatile Optional<Waits.Work> commit = Optional.empty();
     private volatile long leadingTerm;
+    private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
     /// A node's session and the orders last sent on it; only the actor's thread sends orders.
@@ -195,6 +202,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     void led(long term) {
         leadingTerm = term;
+        loads = Map.of();
         LOG.log(
                 INFO,
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
@@ -351,6 +359,11 @@ public final class ManagerRuntime implements AutoCloseable {
                 from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
             case Upward.OfVolumes(VolumeReports reports) ->
                 pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
+            case Upward.OfLoad _
+            when bytes > LOAD_BYTES_MAX ->
+                nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
+            case Upward.OfLoad(LoadReport report) ->
+                pass(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
             case Upward.Hosts hosts
@@ -459,7 +472,7 @@ public final class ManagerRuntime implements AutoCloseable {
             from.close("another host may have this node's identity");
             return;
         }
-        sessions.put(session, new SessionOrders(from, new LastOrders(!hello.keepsOverlays())));
+        sessions.put(session, new SessionOrders(from, new LastOrders(hello)));
         opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
@@ -567,6 +580,10 @@ public final class ManagerRuntime implements AutoCloseable {
         return Optional.ofNullable(newest.get(node));
     }
 
+    LoadHistory loadOf(Id<Service> service) {
+        return loads.getOrDefault(service, LoadHistory.NONE);
+    }
+
     Histogram transactions() {
         return transactions;
     }
@@ -607,6 +624,7 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().close(why);
                 }
             }
+            case ManagerEffect.Measured(var services) -> loads = services;
             case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));
         }
     }

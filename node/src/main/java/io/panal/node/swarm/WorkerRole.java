@@ -126,6 +126,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         });
         images.swarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
         work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
+        work.load().start(report -> outgoing.add(new Upward.OfLoad(report)));
         var _ = loop.start();
         sender.start();
         contact.seek();
@@ -227,6 +228,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
 
         attachments.ordered(assignments.network());
         work.volumes().ordered(assignments.volumes());
+        work.load().ordered(assignments);
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
                 contact.ordered(manager, assignments);

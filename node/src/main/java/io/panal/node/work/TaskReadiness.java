@@ -66,7 +66,8 @@ final class TaskReadiness {
                 .flatMap(overlay -> overlay.services().stream())
                 .filter(each -> each.id().equals(service))
                 .flatMap(each -> each.routes().stream()
-                        .filter(route -> isAwaited.test(route.port())
+                        .filter(route -> each.maySleep()
+                                || isAwaited.test(route.port())
                                 || each.backends().stream().anyMatch(other -> other.port(route) != route.port())))
                 .map(Route::port)
                 .collect(Collectors.toCollection(HashSet::new));

@@ -34,6 +34,7 @@ import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
+import io.panal.node.usage.LoadReporter;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.keeper.VolumeKeeper;
 import java.io.IOException;
@@ -71,6 +72,7 @@ public final class TaskWork implements AutoCloseable {
     private final WorkLimit runtime = new WorkLimit(CONTAINERS_AT_ONCE);
     private final NetworkWork network;
     private final TaskHooks hooks;
+    private final LoadReporter load;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
@@ -103,6 +105,12 @@ public final class TaskWork implements AutoCloseable {
         this.here = here;
         this.agent = agent;
         this.hooks = new TaskHooks(containers, creation);
+        this.load = new LoadReporter(containers, proxy.counter());
+    }
+
+    /// The part that measures services that scale. It ends with this one.
+    public LoadReporter load() {
+        return load;
     }
 
     /// The part that follows the orders about volumes. It ends with this one.
@@ -309,7 +317,8 @@ public final class TaskWork implements AutoCloseable {
                 order.service().id(),
                 order.hostPorts(),
                 order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
-                attached.map(NetworkWork.Attached::networks).orElse(List.of()));
+                attached.map(NetworkWork.Attached::networks).orElse(List.of()),
+                order.mayShareShim() ? containers.sharedShim(order.slot()) : "");
         var created = creation.create(
                 request,
                 new ContainerCreation.Prepared(
@@ -505,6 +514,7 @@ public final class TaskWork implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         network.close();
+        load.close();
         volumes.close();
         LOG.log(INFO, "work ended");
     }

@@ -669,4 +669,48 @@ class HttpsIT {
             docker("service rm shop");
         }
     }
+
+    @Test
+    void aServiceSleepsWakesAndScalesAndKeepsItsCountThroughDeployments() throws IOException {
+        Path file = Files.writeString(place.storage().resolve("lazy.yaml"), """
+            services:
+              web:
+                image: web
+                command: [%s, /web.js]
+                volumes: ["/usr:/usr:ro"]
+                deploy:
+                  labels: {io.panal.https: "lazy.test:8080", io.panal.scale.min: 0, io.panal.scale.max: 3, io.panal.scale.requests: 1, io.panal.scale.idle: 2s}
+            """.formatted(Commands.require("node")));
+        String deploy = "stack deploy --detach --resolve-image=never -c %s lazy".formatted(file);
+        Supplier<String> replicas =
+                () -> docker("service ls -f name=lazy --format {{.Replicas}}").must();
+        panal(deploy).must();
+        awaitAnswer("lazy.test", "/", "url");
+        Eventually.is("its tasks", "", () -> docker("service ps -q lazy_web").must());
+        awaitListed("lazy.test .* asleep");
+        assertThat(panal("stack diff --resolve-image=never -c %s lazy".formatted(file))
+                        .must())
+                .doesNotContain("replicas");
+
+        assertThat(curl("c", root, "https://lazy.test/echo", "-d", "awake").must())
+                .isEqualTo("awake");
+
+        Process clients = new ProcessBuilder(
+                        "curl",
+                        "-skZ",
+                        "--connect-to",
+                        "::%s:".formatted(place.address("b")),
+                        "https://lazy.test/slow=99999[1-3]")
+                .start();
+        try {
+            Eventually.is("its count", "3/3", replicas::get);
+            docker(deploy).must();
+            assertThat(replicas.get()).endsWith("/3");
+            assertThat(place.panal("b", "service", "why", "lazy_web").must())
+                    .contains("open requests, 1 for each task: 3", "a request waits");
+        } finally {
+            clients.destroy();
+            docker("stack rm lazy").must();
+        }
+    }
 }

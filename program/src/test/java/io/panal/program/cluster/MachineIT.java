@@ -126,12 +126,16 @@ class MachineIT {
     @Test
     void aMachineReachesTheHostAtOnceWhenAnotherCableIsGone() {
         String connect = "timeout 5 bash -c '</dev/tcp/%s1/1'".formatted(place.network());
-        String bridge = Commands.run("ip", "route", "get", place.address("solo")).must().split(" ")[2];
+        String bridge =
+                Commands.run("ip", "route", "get", place.address("solo")).must().split(" ")[2];
         String cable = bridge.replace("panal", "other");
         // The lowest hardware address is the one that a bridge borrows.
-        Commands.run("ip", "link", "add", cable, "address", "00:00:00:00:00:02", "master", bridge, "type", "veth").must();
+        Commands.run("ip", "link", "add", cable, "address", "00:00:00:00:00:02", "master", bridge, "type", "veth")
+                .must();
         try {
-            assertThat(place.inside("solo", "ip neighbour flush all; " + connect).err()).contains("Connection refused");
+            assertThat(place.inside("solo", "ip neighbour flush all; " + connect)
+                            .err())
+                    .contains("Connection refused");
         } finally {
             Commands.run("ip", "link", "delete", cable).must();
         }

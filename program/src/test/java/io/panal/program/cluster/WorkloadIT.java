@@ -273,4 +273,60 @@ class WorkloadIT {
                 .lines()
                 .toList();
     }
+
+    @Test
+    void tasksShareShimsAndAKilledShimIsHealedAsKilledTasksAre() {
+        create(List.of("--constraint=node.hostname==worker-1", "--replicas=5", "--restart-delay=100ms"), "sleep 1000");
+        cluster.awaitRunning(name, 5);
+        String shared = shimOf(2);
+        assertThat(shimOf(4)).isEqualTo(shared);
+        assertThat(List.of(shimOf(1), shared, shimOf(3))).doesNotHaveDuplicates();
+
+        // The shim outlives the container for which it was started, whichever that is.
+        for (int slot : List.of(2, 4)) {
+            onWorker("rm", "-f", containerIn(slot));
+            Eventually.asserted(() -> assertThat(shimOf(slot)).isEqualTo(shared));
+        }
+        assertThat(onWorker("exec", containerIn(2), "echo", "well")).isEqualTo("well");
+        String spared = containerIn(3);
+        String processes = onWorker("inspect", "-f", "/proc/{{.State.Pid}}", containerIn(2), containerIn(4));
+
+        place.inside("worker-1", "kill -9 " + shared).must();
+
+        Eventually.is(
+                "their processes",
+                "",
+                () -> place.inside("worker-1", "ls -d " + processes.replace('\n', ' '))
+                        .out());
+        Eventually.asserted(() -> assertThat(List.of(shimOf(2), shimOf(4))).doesNotContain(shared));
+        cluster.awaitRunning(name, 5);
+        assertThat(containerIn(3)).isEqualTo(spared);
+    }
+
+    private String containerIn(int slot) {
+        return onWorker("ps", "-q", "-f", "name=%s[.]%d[.]".formatted(name, slot));
+    }
+
+    private String shimOf(int slot) {
+        return place.inside("worker-1", "ps -o ppid= " + onWorker("inspect", "-f", "{{.State.Pid}}", containerIn(slot)))
+                .must()
+                .strip();
+    }
+
+    @Test
+    void theCountFollowsTheCoresThatTasksUse() {
+        create(
+                List.of(
+                        "--constraint=node.hostname==worker-1",
+                        "--limit-cpu=0.1",
+                        "-l=io.panal.scale.max=2",
+                        "-l=io.panal.scale.cpu=0.01",
+                        "-l=io.panal.scale.cooldown=1s"),
+                "sleep 1000");
+        cluster.awaitRunning(name, 1);
+        onWorker("exec", "-d", containerIn(1), "sh", "-c", "until [ -e /tmp/calm ]; do :; done");
+        cluster.awaitRunning(name, 2);
+        onWorker("exec", containerIn(1), "touch", "/tmp/calm");
+        cluster.awaitRunning(name, 1);
+    }
 }

@@ -32,6 +32,7 @@ final class Haproxy {
     private final HaproxySocket socket;
     private final HaproxyProcess process;
     private final PasswordChecker passwords;
+    private final RequestCounter counter;
 
     /// What the process has, or had when it ended; empty if that is unknown.
     private Optional<Layout> layout;
@@ -48,7 +49,8 @@ final class Haproxy {
     private record Written(String pem, String digest) {}
 
     /// Adopts the process of an earlier daemon.
-    Haproxy(HaproxyFiles files, AccessLog log, HaproxyProgram program) {
+    Haproxy(HaproxyFiles files, AccessLog log, HaproxyProgram program, RequestCounter counter) {
+        this.counter = counter;
         this.files = files;
         this.socket = new HaproxySocket(files);
         this.process = new HaproxyProcess(files, log, program);
@@ -112,6 +114,8 @@ final class Haproxy {
         Map<String, List<String>> both = new HashMap<>(layout().passwords());
         both.putAll(next.passwords());
         passwords.serve(both);
+        // Before the change, so that no request waits unheard.
+        counter.follow(former.isPresent() ? next : Layout.NONE, process.hasPredecessors());
         if (former.equals(Optional.of(next))) {
             return Set.of();
         }
@@ -131,6 +135,7 @@ final class Haproxy {
         }
         layout = Optional.of(next);
         files.writeLayout(next);
+        counter.follow(next, process.hasPredecessors());
         return gone;
     }
 
@@ -209,6 +214,7 @@ final class Haproxy {
     void tidy() throws IOException {
         if (layout.isPresent()) {
             passwords.serve(layout.get().passwords());
+            counter.follow(layout.get(), process.hasPredecessors());
         }
         process.check();
         process.keepAppender();
@@ -227,6 +233,7 @@ final class Haproxy {
 
     /// HAProxy goes on without this daemon.
     void leave() {
+        counter.stop();
         passwords.stop();
     }
 
@@ -240,6 +247,7 @@ final class Haproxy {
         layout = Optional.empty();
         written.clear();
         refused.clear();
+        counter.stop();
         passwords.stop();
         retired.clear();
     }

@@ -78,6 +78,10 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("empty/passwords.sock");
     }
 
+    Path waitingSocket() {
+        return directory.resolve("empty/waiting.sock");
+    }
+
     Path certificateList() {
         return directory.resolve("certificates.list");
     }

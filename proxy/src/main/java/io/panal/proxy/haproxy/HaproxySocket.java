@@ -13,6 +13,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Changes a running HAProxy through its runtime API (management guide 2.6, section 9.3).
@@ -29,8 +33,13 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
-    /// The column `scur` of `show stat`.
+    /// The columns `scur` and `stot` of `show stat`.
     private static final int REQUESTS_COLUMN = 4;
+
+    private static final int TOTAL_COLUMN = 7;
+
+    /// A line of commands must fit into one buffer.
+    private static final int BACKENDS_AT_ONCE = 100;
 
     HaproxySocket(HaproxyFiles files) {
         this(files, TIMEOUT);
@@ -178,6 +187,40 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             }
         }
         return false;
+    }
+
+    /// @param total since this process has started
+    record Requests(int open, long total) {
+        Requests plus(Requests other) {
+            return new Requests(open + other.open, total + other.total);
+        }
+    }
+
+    /// By the number of each of these backends.
+    Map<Integer, Requests> requests(List<Integer> backends) throws IOException {
+        Map<Integer, Requests> counts = new HashMap<>();
+        for (List<Integer> some : backends.stream()
+                .gather(Gatherers.windowFixed(BACKENDS_AT_ONCE))
+                .toList()) {
+            Map<String, Integer> numbers = new HashMap<>();
+            some.forEach(number ->
+                    HaproxyFiles.PROTOCOLS.forEach(protocol -> numbers.put(protocol.backend(number), number)));
+            String answer = ask(numbers.keySet().stream()
+                    .map("show stat %s 2 -1"::formatted)
+                    .collect(Collectors.joining(";")));
+            answer.lines()
+                    .map(line -> line.split(",", TOTAL_COLUMN + 2))
+                    .filter(columns -> columns.length > TOTAL_COLUMN + 1 && numbers.containsKey(columns[0]))
+                    .forEach(columns -> counts.merge(
+                            numbers.get(columns[0]),
+                            new Requests(
+                                    Integer.parseInt(columns[REQUESTS_COLUMN]), Long.parseLong(columns[TOTAL_COLUMN])),
+                            Requests::plus));
+        }
+        if (counts.size() < backends.size()) {
+            throw new IOException("HAProxy lacks a backend");
+        }
+        return counts;
     }
 
     /// @return false while the disabled server still has connections, even idle ones

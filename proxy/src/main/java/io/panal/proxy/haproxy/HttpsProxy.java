@@ -43,6 +43,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final AccessLog log;
     private final NodeListeners listeners;
     private final TaskPorts ports;
+    private final RequestCounter counter;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private Optional<Order> pending = Optional.empty();
@@ -67,6 +68,7 @@ public final class HttpsProxy implements AutoCloseable {
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
         this.ports = new TaskPorts(dataplane);
+        this.counter = new RequestCounter(files);
         if (Files.exists(files.directory())) {
             thread = Optional.of(start());
         }
@@ -127,6 +129,10 @@ public final class HttpsProxy implements AutoCloseable {
         return applied.awaited(Instant.now()).contains(Sites.target(service, port));
     }
 
+    public RequestCounter counter() {
+        return counter;
+    }
+
     /// The last lines of the access log, oldest first.
     public List<String> requests(int count) throws IOException {
         return log.tail(count);
@@ -159,7 +165,7 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     private final class Loop {
-        private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST);
+        private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> wanted = Optional.empty();
         private Optional<Deadline> retry = Optional.empty();

@@ -37,6 +37,9 @@ record Layout(
 
     /// By the name of a backend, until when requests wait for a task, in seconds since 1970.
     private static final String AWAITED = "awaited.map";
+    /// In place of that time: each request waits for itself, and asks for a task. `routes.lua` knows this number.
+    private static final String ON_DEMAND = "99999999999";
+
     private static final String CHALLENGES = "challenges.map";
     /// The backend of each target.
     private static final String TARGETS = "targets.map";
@@ -134,17 +137,21 @@ record Layout(
             if (until != null || !backend.servers().isEmpty()) {
                 byService.put(
                         Sites.service(backend.target()),
-                        until != null
+                        until != null && !until.equals(ON_DEMAND)
                                 ? until
                                 : Long.toString(now.plus(WAIT_FOR_TASK).getEpochSecond()));
             }
         }
         Map<String, String> next = new TreeMap<>();
-        for (String target : wanted.awaited()) {
-            Optional.ofNullable(byService.get(Sites.service(target)))
-                    .ifPresent(until -> next.put("b" + numbers.get(target), until));
-        }
+        wanted.awaited()
+                .forEach((target, isOnDemand) -> Optional.ofNullable(
+                                isOnDemand ? ON_DEMAND : byService.get(Sites.service(target)))
+                        .ifPresent(until -> next.put("b" + numbers.get(target), until)));
         return next;
+    }
+
+    boolean hasSleepers() {
+        return map(AWAITED).containsValue(ON_DEMAND);
     }
 
     /// The targets for whose tasks requests still wait.

@@ -1,19 +1,10 @@
 package io.panal.proxy.haproxy;
 
-import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.panal.kernel.system.LastingThreads;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
@@ -32,20 +23,17 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 /// A question is the line `DIGEST LOGIN`, with the login in base 64 as in the header. The answer is `right USER`
 /// or `wrong`; any other leaves the request undecided. One thread answers, so hashes take at most one core.
 final class PasswordChecker {
-    private static final System.Logger LOG = System.getLogger(PasswordChecker.class.getName());
-    private static final int QUEUE = 128;
-    private static final int QUESTION_BYTES_MAX = 1024;
+
     /// Also htpasswd's limit. The time of SHA-crypt grows with the length.
     private static final int PASSWORD_BYTES_MAX = 255;
 
     private static final Pattern COST = Pattern.compile(":\\$(?:2.\\$([0-9]+)|.\\$rounds=([0-9]+))\\$");
 
-    private final Path socket;
+    private final LineServer server;
     private volatile Map<String, List<String>> passwords = Map.of();
-    private Optional<Thread> thread = Optional.empty();
 
     PasswordChecker(Path socket) {
-        this.socket = socket;
+        server = new LineServer(socket, line -> verdict(line.split(" ", 2)));
     }
 
     /// Listens as long as there are passwords.
@@ -53,21 +41,7 @@ final class PasswordChecker {
     /// @param wanted lines of htpasswd, by their digest
     void serve(Map<String, List<String>> wanted) throws IOException {
         passwords = wanted;
-        if (wanted.isEmpty()) {
-            stop();
-        } else if (thread.filter(Thread::isAlive).isEmpty() || !Files.exists(socket)) {
-            stop();
-            Files.deleteIfExists(socket);
-            var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            try {
-                server.bind(UnixDomainSocketAddress.of(socket), QUEUE);
-                Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
-            } catch (IOException failed) {
-                server.close();
-                throw failed;
-            }
-            thread = Optional.of(LastingThreads.platform("passwords").start(() -> run(server)));
-        }
+        server.listen(!wanted.isEmpty());
     }
 
     /// Roughly the time of the slowest hash: 80 µs for a round of bcrypt, and 2 µs for one of SHA-crypt.
@@ -81,35 +55,7 @@ final class PasswordChecker {
     }
 
     void stop() {
-        thread.ifPresent(Thread::interrupt);
-        thread = Optional.empty();
-    }
-
-    private void run(ServerSocketChannel server) {
-        try (server) {
-            while (true) {
-                answer(server.accept());
-            }
-        } catch (IOException failed) {
-            if (!Thread.currentThread().isInterrupted()) {
-                LOG.log(WARNING, () -> "cannot check passwords, trying again reason=" + failed.getMessage());
-            }
-        }
-    }
-
-    private void answer(SocketChannel haproxy) {
-        try (haproxy) {
-            var question = ByteBuffer.allocate(QUESTION_BYTES_MAX);
-            while (haproxy.read(question) > 0) {
-                String line = new String(question.array(), 0, question.position(), ISO_8859_1);
-                if (line.endsWith("\n")) {
-                    haproxy.write(UTF_8.encode(verdict(line.strip().split(" ", 2)) + "\n"));
-                    return;
-                }
-            }
-        } catch (IOException _) {
-            // The client has left.
-        }
+        server.stop();
     }
 
     private String verdict(String[] question) {

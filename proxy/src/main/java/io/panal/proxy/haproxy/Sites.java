@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -22,14 +21,14 @@ import java.util.stream.Stream;
 ///
 /// @param routes by each of [Route#keys]
 /// @param servers by target, the address and port of each ready task
-/// @param awaited the targets that have no ready task, and should get one
+/// @param awaited the targets that have no ready task, and should get one; true if that is on demand
 /// @param certificates PEM by host name
 /// @param challenges the answers of HTTP-01, by token
 /// @param passwords lines of htpasswd, by their digest
 record Sites(
         Map<String, Site> routes,
         Map<String, List<String>> servers,
-        Set<String> awaited,
+        Map<String, Boolean> awaited,
         Map<String, String> certificates,
         Map<String, String> challenges,
         Map<String, List<String>> passwords,
@@ -45,7 +44,7 @@ record Sites(
         return new Sites(
                 new TreeMap<>(),
                 new TreeMap<>(),
-                new TreeSet<>(),
+                new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
@@ -124,7 +123,7 @@ record Sites(
     private void addTarget(NetworkOrders.Balanced service, int port, ToIntFunction<NetworkOrders.Backend> portOfTask) {
         String target = target(service.id(), port);
         if (service.awaitsTask()) {
-            awaited.add(target);
+            awaited.put(target, service.maySleep());
         }
         servers.computeIfAbsent(
                 target,

@@ -1,4 +1,4 @@
--- Runs the rules of a route, and holds a request while its service's last task is being replaced.
+-- Runs the rules of a route, and holds a request while its service sleeps, or its last task is being replaced.
 --
 -- A route with rules has the value BACKEND:ID, which names no backend. Only the last line of the action `route` replaces it,
 -- so a request is refused if anything here fails. RuleLines.java writes the rules.
@@ -96,10 +96,10 @@ local function end_to_end(headers)
 end
 
 -- Sends a question to a socket. Returns what `read` makes of the answer, or nil.
-local function ask(name, question, read)
+local function ask(name, question, read, seconds)
     local socket = core.tcp()
     -- An auth service's task may be awaited for 50 s, and then has 10 s.
-    socket:settimeout(65)
+    socket:settimeout(seconds or 65)
     local answer = socket:connect("unix@/" .. name) and socket:send(question) and read(socket)
     socket:close()
     return answer
@@ -329,22 +329,46 @@ local function rewrite(txn, request, path)
     end
 end
 
--- HAProxy has no rule for a pause before version 3.2.
-local function pauses_for(txn, backend)
-    if txn.sf:stopping() ~= "0" or now() >= tonumber(awaited:lookup(backend) or "0") then return false end
+-- Requests that wait for a sleeping service are counted anew each second, because one whose client leaves just stops.
+-- The first of each round tells RequestCounter.java. Returns about how many there are.
+local rounds = {}
+local function count_waiting(backend, wait)
+    local round = rounds[backend] or { began = 0, count = 0 }
+    local age = math.abs(now() - round.began)
+    if age >= 1 then
+        round = { began = now(), count = 0, former = age < 2 and round.count or 0 }
+        rounds[backend] = round
+        ask("waiting.sock", backend .. " " .. math.max(1, round.former) .. "\n", read_line, 1)
+    end
+    if wait.round ~= round then wait.round, round.count = round, round.count + 1 end
+    return math.max(round.count, round.former)
+end
+
+-- As in Layout.java.
+local ON_DEMAND, WAIT_FOR_TASK = "99999999999", 50
+
+-- HAProxy has no rule for a pause before version 3.2. `wait` is a table of the request.
+local function pauses_for(txn, backend, wait)
+    local deadline, milliseconds = awaited:lookup(backend) or "0", 200
+    if txn.sf:stopping() ~= "0" or now() >= tonumber(deadline) then return false end
+    if deadline == ON_DEMAND then
+        wait.began = wait.began or now()
+        if now() - wait.began >= WAIT_FOR_TASK then return false end
+        milliseconds = math.min(200, math.floor(4 + count_waiting(backend, wait) + 10 * math.abs(now() - wait.began)))
+    end
     if txn:get_var("txn.is_crowded") then return false end
-    core.msleep(200)
+    core.msleep(milliseconds)
     return true
 end
 
 core.register_action("route", { "http-req" }, function(txn)
     local host, path, route = txn:get_var("txn.host"), txn:get_var("txn.path") or "", txn:get_var("txn.backend")
-    local judged, request
+    local wait, judged, request = {}
     txn:set_var("txn.backend", "refusal")
     -- While it waits, the route may get other rules, or pass to another service. Without one, the successor answers 404.
     repeat
         if route ~= judged then judged, request = route, judge(txn, host, path, route) end
-        local has_paused = not request.refusal and pauses_for(txn, request.backend)
+        local has_paused = not request.refusal and pauses_for(txn, request.backend, wait)
         route = route_of(host, path)
         if not route or txn.sf:stopping() ~= "0" then return txn:set_var("txn.backend", "successor") end
     until route == judged and not has_paused
@@ -360,7 +384,8 @@ core.register_action("route", { "http-req" }, function(txn)
 end)
 
 core.register_action("await_auth", { "http-req" }, function(txn)
-    while pauses_for(txn, txn:get_var("txn.backend")) do end
+    local wait = {}
+    while pauses_for(txn, txn:get_var("txn.backend"), wait) do end
 end)
 
 core.register_action("response_headers", { "http-res" }, function(txn)

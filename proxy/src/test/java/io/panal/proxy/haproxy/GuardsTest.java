@@ -9,6 +9,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Route;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.RouteResolver;
 import io.panal.kernel.crypto.TlsContexts;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +75,8 @@ class GuardsTest {
     private Path place;
 
     private Haproxy haproxy;
+    private RequestCounter counter;
+    private Optional<NetworkOrders.Counted> counted = Optional.empty();
     private Map<String, String> settings = Map.of();
     /// The services whose last task is being replaced.
     private Set<String> replaced = Set.of();
@@ -117,10 +121,12 @@ class GuardsTest {
 
     @BeforeEach
     void startDaemon() {
+        counter = new RequestCounter(new HaproxyFiles(place.resolve("run")));
         haproxy = new Haproxy(
                 new HaproxyFiles(place.resolve("run")),
                 new AccessLog(place.resolve("log/access")),
-                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST);
+                version.equals("3.0") ? new HaproxyProgram(newer) : HaproxyProgram.OF_HOST,
+                counter);
     }
 
     @AfterEach
@@ -155,7 +161,8 @@ class GuardsTest {
                                 List.of(),
                                 resolver.resolve(spec, users).routes(),
                                 List.of(1, 8080),
-                                replaced.contains(spec.name())))
+                                replaced.contains(spec.name()),
+                                counted))
                         .toList(),
                 new NetworkOrders.Https(
                         "thumb",
@@ -424,5 +431,41 @@ class GuardsTest {
                 channel.close();
             }
         }
+    }
+
+    @Test
+    void onlyRequestsThatPassTheGuardsWakeAServiceAndCount() throws Exception {
+        Set<Id<Service>> web = Set.of(new Id<>("web1"));
+        var calls = new AtomicInteger();
+        counter.onWaiting(calls::incrementAndGet);
+        counted = Optional.of(new NetworkOrders.Counted(true));
+        replaced = Set.of("web1");
+        serve("a.test:8080|allow=127.0.0.1/32");
+
+        assertThat(statuses("--interface 127.0.1.1")).containsOnly("403");
+        assertThat(counter.count(web)).isEmpty();
+        assertThat(calls).hasValue(0);
+
+        try (Socket plain = send(connect(), "HEAD /");
+                Socket lasting = send(connect(), UPGRADE)) {
+            await(() -> counter.count(web).equals(Map.of("web1", 2)));
+            assertThat(calls).hasPositiveValue();
+            replaced = Set.of();
+            serve("a.test:8080|allow=127.0.0.1/32");
+            assertThat(head(plain)).contains(" 200 ");
+            assertThat(head(lasting)).contains(" 101 ");
+            await(() -> counter.count(web).equals(Map.of("web1", 1)));
+
+            settings = Map.of(HttpsSettings.CLIENT_LIMIT, "99");
+            serve("a.test:8080|allow=127.0.0.1/32");
+            assertThat(counter.count(web).get("web1"))
+                    .as("the WebSocket of the former process")
+                    .isPositive();
+        }
+        await(() -> counter.count(web).isEmpty());
+        assertThat(statuses("--interface 127.0.1.1")).containsOnly("403");
+        assertThat(counter.count(web)).isEmpty();
+        assertThat(status("https://a.test/")).isEqualTo("200");
+        assertThat(counter.count(web)).containsKey("web1");
     }
 }

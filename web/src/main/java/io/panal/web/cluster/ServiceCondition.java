@@ -12,6 +12,7 @@ enum ServiceCondition {
     WAITING,
     CRASHING,
     STOPPED,
+    ASLEEP,
     RUNNING,
     COMPLETED,
     FAILED,

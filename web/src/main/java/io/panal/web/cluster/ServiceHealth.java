@@ -1,6 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.ScalePolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,7 +96,9 @@ final class ServiceHealth {
             return ofJob();
         }
         if (service.has("Spec.Mode.Replicated") && wanted() == 0) {
-            return ServiceCondition.STOPPED;
+            return ScalePolicy.of(service.strings("Spec.Labels")).isPresent()
+                    ? ServiceCondition.ASLEEP
+                    : ServiceCondition.STOPPED;
         }
         return switch (service.text("UpdateStatus.State")) {
             case "paused", "rollback_paused" -> ServiceCondition.PAUSED;

@@ -16,7 +16,14 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
     /// @param end of the certificate, RFC 3339; empty if there is none
     /// @param trouble what is wrong with the route or its certificate; empty if nothing is
     public record ShownRoute(
-            String name, String service, long port, long ready, String issuer, String end, String trouble) {}
+            String name,
+            String service,
+            long port,
+            long ready,
+            String issuer,
+            String end,
+            String trouble,
+            boolean asleep) {}
 
     public record FailingNode(String name, String trouble) {}
 
@@ -31,7 +38,8 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
                             route.number("Ready"),
                             route.text("Issuer"),
                             route.text("End"),
-                            SwarmRoutes.trouble(route, now).orElse("")))
+                            SwarmRoutes.trouble(route, now).orElse(""),
+                            route.isTrue("Asleep")))
                     .toList();
             List<FailingNode> nodes = survey.nodes().stream()
                     .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))

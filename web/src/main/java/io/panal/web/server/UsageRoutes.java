@@ -13,11 +13,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Processor and memory in use, also for readers. The answer is empty if the manager does not measure them.
+/// Processor, memory and load, also for readers. The answer is empty if the manager does not measure them.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
     @Override
     public void add(Router router) {
         router.on("GET", access.path() + "/usage", this::usage);
+        router.on(
+                "GET",
+                access.path() + "/scaling/{service}",
+                call -> pass(call, RequestPath.of("/panal/services/", call.name("service"), "/scaling")));
     }
 
     private void usage(Call call) throws IOException {
@@ -25,6 +29,10 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         for (String kind : List.of("node", "service", "stack")) {
             path = path.with(kind, call.query().text(kind));
         }
+        pass(call, path);
+    }
+
+    private void pass(Call call, RequestPath path) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             JsonRecords.respond(

@@ -4,7 +4,7 @@ import io.panal.core.codec.Release;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Node;
 import io.panal.core.model.Route;
-import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.List;
@@ -21,8 +21,9 @@ public final class MixedReleases {
     /// @return empty if all nodes can read it
     public static Optional<Answer> refusal(Object command, View view) {
         return Release.neededBy(command)
-                .or(() -> extensions(command).flatMap(Release::neededBy))
+                .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
                 .or(() -> Release.neededBy(routes(command, view)))
+                .or(() -> spec(command).flatMap(ServiceSpec::scalePolicy).flatMap(Release::neededBy))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()
@@ -31,17 +32,13 @@ public final class MixedReleases {
                                         .formatted(needed, name(old), release(old)))));
     }
 
-    /// Reads the settings from a service's labels, because [Release#neededBy] does not look into labels.
-    private static Optional<ServiceExtensions> extensions(Object command) {
-        try {
-            return switch (command) {
-                case Command.CreateService create -> Optional.of(create.spec().extensions());
-                case Command.UpdateService update -> Optional.of(update.spec().extensions());
-                default -> Optional.empty();
-            };
-        } catch (ServiceExtensions.Malformed refusedByTheLeader) {
-            return Optional.empty();
-        }
+    /// Its labels must be read, because [Release#neededBy] does not look into them.
+    private static Optional<ServiceSpec> spec(Object command) {
+        return switch (command) {
+            case Command.CreateService create -> Optional.of(create.spec());
+            case Command.UpdateService update -> Optional.of(update.spec());
+            default -> Optional.empty();
+        };
     }
 
     /// The routes that a command gives to services.

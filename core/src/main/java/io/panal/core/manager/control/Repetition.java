@@ -101,9 +101,12 @@ public final class Repetition {
                         // A rollback's command contains the spec that the service should leave.
                         found -> changed.rollback()
                                 ? found.previousSpec()
-                                        .filter(changed.spec()::equals)
+                                        .filter(former ->
+                                                former.equals(changed.spec().withScaledCount(former.replicas())))
                                         .isPresent()
-                                : found.spec().equals(changed.spec()));
+                                : found.spec()
+                                        .equals(changed.spec()
+                                                .withScaledCount(found.spec().replicas())));
             case Command.UpdateNode changed ->
                 changed(last, now.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
             case Command.UpdateSecret changed ->

@@ -24,7 +24,7 @@ final class ServiceChecks {
     private ServiceChecks() {}
 
     static Optional<Answer> refusal(ServiceSpec spec, View view, Limits limits) {
-        return number(spec.mode(), limits)
+        return number(spec.withScaledCount(Long.MAX_VALUE).mode(), limits)
                 .or(() -> ExtensionChecks.refusal(spec, view).map(Answers::invalid))
                 .or(() -> placement(spec.taskTemplate()))
                 .or(() -> networks(spec, view))

@@ -21,6 +21,7 @@ import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Commands for services.
 final class ServiceControl {
@@ -52,7 +53,8 @@ final class ServiceControl {
     /// The names of volumes may contain the service's id, so they are checked last.
     private static Answer stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Optional<String> why = VolumeChecks.refusal(service, before, unclaimed);
+        Optional<String> why =
+                ScaleChecks.refusal(service, before).or(() -> VolumeChecks.refusal(service, before, unclaimed));
         if (why.isPresent()) {
             return Answers.invalid(why.get());
         }
@@ -91,7 +93,7 @@ final class ServiceControl {
             return Answers.missing("service", command.id());
         }
         Service service = found.get();
-        if (Answers.isOutOfSequence(service, command.version())) {
+        if (Answers.isOutOfSequence(service, command.version()) && !service.isOnlyScaledSince(command.version())) {
             return Answers.OUT_OF_SEQUENCE;
         }
         if (command.rollback()) {
@@ -107,11 +109,25 @@ final class ServiceControl {
         }
         var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
-        return stored(
-                deployed(again(service.respecified(spec, revision.id()), turn), command.deployment(), turn),
-                revision,
-                turn,
-                unclaimed);
+        Service next = again(service.respecified(spec, revision.id()), turn);
+        // A count that is passed over must not take the place of the change that a rollback undoes.
+        boolean isOnlyCount = !spec.equals(service.spec())
+                && next.spec().equals(service.spec())
+                && revision.id().equals(service.revision());
+        next = deployed(isOnlyCount ? service : next, command.deployment(), turn);
+        Answer answer = stored(next, revision, turn, unclaimed);
+        return answer instanceof Answer.Done(String id, long version, List<String> warnings)
+                ? new Answer.Done(
+                        id,
+                        version,
+                        Stream.concat(
+                                        warnings.stream(),
+                                        ScaleChecks.warning(spec, next)
+                                                .filter(_ -> spec.replicas()
+                                                        != service.spec().replicas())
+                                                .stream())
+                                .toList())
+                : answer;
     }
 
     /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the
@@ -160,7 +176,8 @@ final class ServiceControl {
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = deployed(
                 again(service.reverted(former.get(), revision.id(), status), turn), command.deployment(), turn);
-        Optional<String> why = VolumeWriters.refusal(reverted, turn.view());
+        Optional<String> why =
+                ScaleChecks.refusal(reverted, turn.view()).or(() -> VolumeWriters.refusal(reverted, turn.view()));
         if (why.isPresent()) {
             return Answers.invalid(why.get());
         }

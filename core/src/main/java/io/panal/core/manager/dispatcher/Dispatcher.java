@@ -205,7 +205,7 @@ public final class Dispatcher {
                 .ifPresent(partings::add);
     }
 
-    private boolean isCurrent(Id<Node> node, String session) {
+    public boolean isCurrent(Id<Node> node, String session) {
         return Optional.ofNullable(sessions.get(node))
                 .filter(known -> known.name().equals(session))
                 .isPresent();

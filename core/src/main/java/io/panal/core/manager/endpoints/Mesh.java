@@ -1,5 +1,6 @@
 package io.panal.core.manager.endpoints;
 
+import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Named;
@@ -15,6 +16,7 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
+import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
@@ -41,6 +43,7 @@ final class Mesh {
     private static final int SHORT_ID = 12;
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
     private static final Function<Balanced, Optional<Balanced>> ALL = Optional::of;
+    private static final Function<Backend, Optional<Backend>> ALL_BACKENDS = Optional::of;
 
     /// An address, and the node that has it.
     private record Place(Id<Node> node, Peer peer) {}
@@ -75,7 +78,14 @@ final class Mesh {
 
     private static final class Backends {
         int tasks;
-        final NavigableMap<Id<Task>, Backend> ready = new TreeMap<>();
+        final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
+        private Pages<Backend> ready = Pages.by(Backend::task);
+
+        List<Backend> ready() {
+            ready = ready.with(changes);
+            changes.clear();
+            return new SharedList<>(ready, ALL_BACKENDS);
+        }
     }
 
     Mesh(Network network, View view) {
@@ -221,7 +231,7 @@ final class Mesh {
         Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
             concerned.add(service);
             backends.computeIfPresent(service, (_, known) -> {
-                known.ready.remove(id);
+                known.changes.put(id.value(), Optional.empty());
                 return --known.tasks == 0 ? null : known;
             });
         });
@@ -240,9 +250,9 @@ final class Mesh {
         if (task.isWanted() && task.status().state() == TaskState.RUNNING) {
             view.services()
                     .find(task.serviceId())
-                    .ifPresent(service -> known.ready.put(
-                            id,
-                            new Backend(
+                    .ifPresent(service -> known.changes.put(
+                            id.value(),
+                            Optional.of(new Backend(
                                     name(service, task),
                                     address.get(),
                                     others(service, task, view),
@@ -252,7 +262,7 @@ final class Mesh {
                                     attachment(task.networksAttachments())
                                                     .filter(Task.Attachment::forRoutes)
                                                     .isPresent()
-                                            && !service.spec().ingressPorts().isEmpty())));
+                                            && !service.spec().ingressPorts().isEmpty()))));
         }
         return Optional.of(new Member(
                 node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
@@ -287,7 +297,7 @@ final class Mesh {
                 .findFirst()
                 .orElse("");
         List<Backend> ready = Optional.ofNullable(backends.get(service.id()))
-                .map(known -> List.copyOf(known.ready.values()))
+                .map(Backends::ready)
                 .orElse(List.of());
         List<PortConfig> ports = network.spec().ingress()
                 ? service.endpoint().ports().stream()
@@ -299,7 +309,21 @@ final class Mesh {
         boolean awaitsTask =
                 !(routes.isEmpty() && authPorts.isEmpty()) && ready.isEmpty() && RoutedTasks.isReplacing(service, view);
         return new Balanced(
-                service.id(), service.spec().name(), aliases, vip, ready, ports, routes, authPorts, awaitsTask);
+                service.id(),
+                service.spec().name(),
+                aliases,
+                vip,
+                ready,
+                ports,
+                routes,
+                authPorts,
+                awaitsTask,
+                routes.isEmpty()
+                        ? Optional.empty()
+                        : service.spec()
+                                .scalePolicy()
+                                .filter(ScalePolicy::countsRequests)
+                                .map(policy -> new NetworkOrders.Counted(policy.maySleep())));
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.

@@ -1,10 +1,12 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.core.api.Lookup;
+import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.node.health.Diagnosis;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.node.usage.UsageReport;
@@ -13,9 +15,28 @@ import java.io.InterruptedIOException;
 import java.util.Optional;
 
 /// `/panal/usage`: processor and memory of the swarm, or of one `node`, `service` or `stack`, over the last hour.
-public record UsageCalls(Swarm swarm, SwarmUsage usage) {
+/// Also the load of a service that scales.
+public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader) {
     public void routes(Router router) {
         router.on("GET", "/panal/usage", this::answer);
+        router.on("GET", "/panal/services/{id}/scaling", this::scaling);
+    }
+
+    private void scaling(Call call) throws IOException {
+        Service service = Lookup.service(swarm.view(), call.name("id"));
+        try {
+            byte[] json = service.spec().scalePolicy().isEmpty() ? new byte[0] : leader.scaling(service.id());
+            if (json.length == 0) {
+                throw new HttpRefusal(
+                        404,
+                        "service %s does not scale by load"
+                                .formatted(service.spec().name()));
+            }
+            call.exchange().respondJson(200, json);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
     }
 
     private void answer(Call call) throws IOException {

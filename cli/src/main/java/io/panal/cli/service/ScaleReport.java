@@ -1,0 +1,71 @@
+package io.panal.cli.service;
+
+import io.panal.cli.table.Columns;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// The part of `service why` about a service that scales by load.
+final class ScaleReport {
+    private static final String BARS = "_▁▂▃▄▅▆▇█";
+    private static final int COLUMNS = 60;
+    private static final int POINTS_A_MINUTE = 4;
+
+    private ScaleReport() {}
+
+    /// @param status an [io.panal.core.health.ScaleStatus]
+    static String of(JsonObject status) {
+        var text = new StringBuilder(
+                "It scales from %d to %d tasks. ".formatted(status.number("Min"), status.number("Max")));
+        text.append(
+                status.number("Count") == 0
+                        ? "It is asleep, and the next request to its route wakes it.\n"
+                        : "Its load is %s.\n".formatted(status.text("Load")));
+        if (!status.text("History.Hold").isEmpty()) {
+            text.append("It does not scale down now: %s.\n".formatted(status.text("History.Hold")));
+        }
+        List<JsonObject> points = status.trees("History.Points");
+        if (points.size() > 1) {
+            text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_A_MINUTE)))
+                    .append(bars(status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
+                    .append(bars("tasks", points, "Count"));
+        }
+        List<JsonObject> steps = status.trees("Steps");
+        Instant now = Instant.parse(status.text("At"));
+        return text
+                + (steps.isEmpty()
+                        ? ""
+                        : "\n"
+                                + Columns.align(steps.reversed().stream()
+                                        .map(step -> "%s\t%d\t%s\n"
+                                                .formatted(
+                                                        Text.ago(step.text("At"), now),
+                                                        step.number("Count"),
+                                                        step.text("Reason")))
+                                        .collect(Collectors.joining("", "STEP\tTASKS\tREASON\n", ""))));
+    }
+
+    private static String bars(String title, List<JsonObject> points, String member) {
+        List<Double> values = points.stream()
+                .map(point -> point.decimal(member))
+                .gather(Gatherers.windowFixed(Math.ceilDiv(points.size(), COLUMNS)))
+                .map(some -> Collections.max(some))
+                .toList();
+        double top = Collections.max(values);
+        var bars = new StringBuilder();
+        values.forEach(value ->
+                bars.append(BARS.charAt(top == 0 ? 0 : (int) Math.ceil(value / top * (BARS.length() - 1)))));
+        return "  %-9s %s  up to %s\n"
+                .formatted(
+                        title,
+                        bars,
+                        BigDecimal.valueOf(Math.round(top * 100), 2)
+                                .stripTrailingZeros()
+                                .toPlainString());
+    }
+}

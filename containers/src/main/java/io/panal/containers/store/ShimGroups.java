@@ -1,0 +1,111 @@
+package io.panal.containers.store;
+
+import io.panal.kernel.system.ProcessStatus;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+
+/// Lets a few containers share a shim, which saves 5 MB for each. If it is killed, they all end. Thread-safe.
+///
+/// A group takes a fixed number of containers one after the other, and no more when some have ended.
+public final class ShimGroups {
+
+    private static final int SIZE = 8;
+    private static final int RECENT_MAX = 500;
+    private static final Duration EXIT = Duration.ofSeconds(2);
+    private static final Duration SLOW = Duration.ofSeconds(3);
+
+    private final Group[] open = {new Group(), new Group()};
+
+    /// The newest ones, whose containers may not have started yet.
+    private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
+
+    public interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private static final class Group {
+        final String name = UUID.randomUUID().toString();
+        final ReentrantLock lock = new ReentrantLock();
+        final Set<String> members = new HashSet<>();
+        int given;
+        volatile int shim;
+        volatile Deadline call = Deadline.after(SLOW);
+
+        Optional<ProcessStatus> process() {
+            return ProcessStatus.of(shim).filter(own -> !own.hasEnded());
+        }
+
+        boolean hangs() {
+            return (lock.isLocked() && call.isOver())
+                    || process().filter(ProcessStatus::isHeld).isPresent();
+        }
+    }
+
+    /// The group for a new task. Neighbouring slots never share one.
+    public synchronized String next(int slot) {
+        int lane = slot % open.length;
+        if (open[lane].given == SIZE || open[lane].hangs()) {
+            open[lane] = new Group();
+        }
+        open[lane].given++;
+        recent.putLast(open[lane].name, open[lane]);
+        if (recent.size() > RECENT_MAX) {
+            recent.pollFirstEntry();
+        }
+        return open[lane].name;
+    }
+
+    private synchronized Optional<Group> find(String name) {
+        return Optional.ofNullable(recent.get(name));
+    }
+
+    /// @param name empty for a container with a shim of its own
+    /// @param create creates the container's task, and returns its process id
+    public int join(String name, String container, Call<Integer> create) throws IOException {
+        return alone(name, create, (group, pid) -> {
+            group.members.add(container);
+            group.shim = ProcessStatus.of(pid).map(ProcessStatus::parent).orElse(group.shim);
+        });
+    }
+
+    /// A shim ends after its last task, but still takes new ones meanwhile. So the next waits for that end.
+    ///
+    /// @param delete deletes the container's task
+    public void leave(String name, String container, Call<?> delete) throws IOException {
+        var _ = alone(name, delete, (group, _) -> {
+            if (group.members.remove(container) && group.members.isEmpty()) {
+                for (Deadline end = Deadline.after(EXIT);
+                        !end.isOver() && group.process().isPresent(); ) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+            }
+        });
+    }
+
+    private <T> T alone(String name, Call<T> call, BiConsumer<Group, T> then) throws IOException {
+        Optional<Group> found = find(name);
+        if (found.isEmpty()) {
+            return call.run();
+        }
+        Group group = found.get();
+        group.lock.lock();
+        try {
+            group.call = Deadline.after(SLOW);
+            T result = call.run();
+            then.accept(group, result);
+            return result;
+        } finally {
+            group.lock.unlock();
+        }
+    }
+}

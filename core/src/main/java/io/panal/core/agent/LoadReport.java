@@ -1,0 +1,32 @@
+package io.panal.core.agent;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The load of services that scale, as one node sees it. It replaces the node's former report, and omits a service
+/// that has no load and has had no request since then.
+///
+/// @param requests by the service's id: those that are open or waiting at this node's proxy
+/// @param millicores by the service's id: what its tasks on this node use
+public record LoadReport(Map<String, Integer> requests, Map<String, Integer> millicores) {
+    public static final LoadReport NONE = new LoadReport(Map.of(), Map.of());
+
+    public LoadReport {
+        requests = checked(requests);
+        millicores = checked(millicores);
+    }
+
+    private static Map<String, Integer> checked(Map<String, Integer> loads) {
+        if (loads.values().stream().anyMatch(load -> load == null || load < 0)) {
+            throw new IllegalArgumentException("a load is 0 or more");
+        }
+        return Collections.unmodifiableMap(new TreeMap<>(loads));
+    }
+
+    /// The time between a node's reports, so that the leader of a large swarm gets about 500 a second.
+    public static Duration period(int nodes) {
+        return Duration.ofMillis(Math.clamp(2L * nodes, 1000, 5000));
+    }
+}

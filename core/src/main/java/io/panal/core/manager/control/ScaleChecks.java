@@ -1,0 +1,84 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.model.Route;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Scaling;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.route.Routes;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
+import java.util.Optional;
+
+/// Refuses a [ScalePolicy] that the swarm could not follow.
+final class ScaleChecks {
+    private ScaleChecks() {}
+
+    static Optional<String> refusal(Service service, View view) {
+        ServiceSpec spec = service.spec();
+        if (spec.scalePolicy().isPresent()) {
+            ScalePolicy policy = spec.scalePolicy().get();
+            return ofEntrances(spec, policy, view).or(() -> ofVolumes(service, policy));
+        }
+        if (spec.labels().containsKey(ScalePolicy.MAX)) {
+            return Optional.of(
+                    "a global service or a job cannot scale by load: remove the labels %s*, or make it replicated"
+                            .formatted(ScalePolicy.PREFIX));
+        }
+        return spec.taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.labels().keySet().stream())
+                .filter(label -> label.startsWith(ScalePolicy.PREFIX))
+                .findFirst()
+                .map(
+                        "%s is a label of the containers, where it has no effect: write it below deploy.labels, or give it with --label"
+                                ::formatted);
+    }
+
+    private static Optional<String> ofEntrances(ServiceSpec spec, ScalePolicy policy, View view) {
+        if (policy.countsRequests() && Routes.of(spec, view).isEmpty()) {
+            return Optional.of((policy.maySleep()
+                            ? "%smin=0 needs a route, because only its requests wake a service: add the label %s"
+                            : "%srequests needs a route, because only its requests are counted: add the label %s, or scale by cpu")
+                    .formatted(ScalePolicy.PREFIX, Route.LABEL));
+        }
+        return policy.maySleep() && !spec.ports().isEmpty()
+                ? Optional.of("a published port cannot wake a service: remove the port, or set %s to 1"
+                        .formatted(ScalePolicy.MIN))
+                : Optional.empty();
+    }
+
+    private static Optional<String> ofVolumes(Service service, ScalePolicy policy) {
+        for (VolumeUse use : VolumeUse.of(
+                service.scaled(policy.max(), Scaling.NONE), service.spec().taskTemplate(), 1)) {
+            if (use.isScattered()) {
+                return Optional.of(
+                        "volume %s has one writer, and the service would have up to %d tasks. Set %s to 1, or mount the volume read-only, or give it a label: %s=many if they can share its files, or %s=false if each node may have its own"
+                                .formatted(
+                                        use.name(), policy.max(), ScalePolicy.MAX, VolumeUse.WRITERS, VolumeUse.PIN));
+            }
+            if (policy.maySleep() && VolumeSettings.orNone(use.labels()).isDump()) {
+                return Optional.of(
+                        "volume %s is saved by a dump, which needs a running task: set %s to 1, or save its files"
+                                .formatted(use.name(), ScalePolicy.MIN));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// A stack's file without `replicas` arrives with 1.
+    static Optional<String> warning(ServiceSpec asked, Service stored) {
+        boolean isUnnamed = asked.replicas() == 1
+                && stored.deployment().filter(own -> !own.id().isEmpty()).isPresent();
+        return asked.replicas() == stored.spec().replicas() || isUnnamed
+                ? Optional.empty()
+                : Optional.of(
+                        "service %s scales by load, so its count is %d and not %d: the labels %s and %s set its limits"
+                                .formatted(
+                                        asked.name(),
+                                        stored.spec().replicas(),
+                                        asked.replicas(),
+                                        ScalePolicy.MIN,
+                                        ScalePolicy.MAX));
+    }
+}

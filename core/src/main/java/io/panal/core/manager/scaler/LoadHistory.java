@@ -1,0 +1,39 @@
+package io.panal.core.manager.scaler;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// Load and count of a service over the last hour, as far as this leader has seen them.
+///
+/// @param step the number of the last point, in [#STEP]s since 1970
+/// @param points the highest values of each step, oldest first
+/// @param load the present one
+/// @param hold why the count cannot go down now; empty if it can
+public record LoadHistory(long step, List<Point> points, double load, String hold) {
+    public static final Duration STEP = Duration.ofSeconds(15);
+    public static final LoadHistory NONE = new LoadHistory(0, List.of(), 0, "");
+    private static final int STEPS = 240;
+
+    public record Point(double load, long count) {
+        static final Point ASLEEP = new Point(0, 0);
+    }
+
+    /// The steps in between count as asleep, because nothing is measured then.
+    LoadHistory with(Point point, String why, Instant now) {
+        long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
+        List<Point> all = new ArrayList<>(points);
+        all.addAll(Collections.nCopies(points.isEmpty() ? 1 : (int) Math.min(STEPS, next - step), Point.ASLEEP));
+        Point last = all.removeLast();
+        all.add(new Point(Math.max(last.load(), point.load()), Math.max(last.count(), point.count())));
+        return new LoadHistory(
+                next, List.copyOf(all.subList(Math.max(0, all.size() - STEPS), all.size())), point.load(), why);
+    }
+
+    /// The same for a service that has slept since the last point.
+    public LoadHistory asleepUntil(Instant now) {
+        return with(Point.ASLEEP, "", now);
+    }
+}

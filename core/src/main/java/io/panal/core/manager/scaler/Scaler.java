@@ -1,0 +1,207 @@
+package io.panal.core.manager.scaler;
+
+import io.panal.core.agent.LoadReport;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Scaling;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Adds up the nodes' reports once a second, and changes the counts that [Demand] says. It wakes a service at
+/// once. One that sleeps costs nothing.
+public final class Scaler {
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int PERIODS_MISSED = 3;
+
+    private record Heard(LoadReport report, Instant at) {
+        boolean isFresh(View view, Instant now) {
+            return at.plus(LoadReport.period(view.nodes().size()).multipliedBy(PERIODS_MISSED))
+                    .isAfter(now);
+        }
+    }
+
+    /// The last report of a silent node counts until it is down.
+    private final Map<Id<Node>, Heard> heard = new LinkedHashMap<>();
+    private final Map<Id<Service>, LoadWindow> windows = new LinkedHashMap<>();
+    private final Map<Id<Service>, LoadHistory> histories = new LinkedHashMap<>();
+
+    /// Sleeping services for which requests wait. Nodes repeat that, so a lost turn loses nothing.
+    private final Set<Id<Service>> called = new TreeSet<>();
+    private Instant tickAt = Instant.EPOCH;
+
+    /// After a jump of the clock, it knows as little as a new leader.
+    public void beginAnew() {
+        heard.clear();
+        windows.clear();
+        histories.clear();
+        tickAt = Instant.EPOCH;
+    }
+
+    public void reported(Id<Node> node, LoadReport report, View view, Instant now) {
+        heard.put(node, new Heard(report, now));
+        for (String name : report.requests().keySet()) {
+            Id<Service> id = new Id<>(name);
+            Optional.ofNullable(windows.get(id)).ifPresent(window -> window.used(now));
+            if (view.services().find(id).filter(Service::isAsleep).isPresent()) {
+                called.add(id);
+            }
+        }
+    }
+
+    /// When the next turn is needed.
+    public Optional<Instant> wakeAt(View view) {
+        return called.isEmpty()
+                ? Optional.of(tickAt)
+                        .filter(_ ->
+                                !windows.isEmpty() || !view.servicesScaling().isEmpty())
+                : Optional.of(Instant.EPOCH);
+    }
+
+    /// @return the histories of all services, if they have changed
+    public Optional<Map<Id<Service>, LoadHistory>> reconcile(Turn turn) {
+        if (wakeAt(turn.draft().base()).filter(at -> !at.isAfter(turn.now())).isEmpty()) {
+            return Optional.empty();
+        }
+        View view = turn.view();
+        for (Id<Service> id : called) {
+            windows.remove(id);
+            view.services()
+                    .find(id)
+                    .filter(Service::isAsleep)
+                    .ifPresent(service -> take(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
+        }
+        called.clear();
+        if (tickAt.isAfter(turn.now())) {
+            return Optional.empty();
+        }
+        tickAt = turn.now().plus(TICK);
+        tick(view, turn);
+        return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
+    }
+
+    private void tick(View view, Turn turn) {
+        heard.keySet()
+                .removeIf(node ->
+                        view.nodes().find(node).filter(own -> !own.isDown()).isEmpty());
+        histories
+                .keySet()
+                .removeIf(id -> view.services()
+                        .find(id)
+                        .filter(own -> own.spec().labels().containsKey(ScalePolicy.MAX))
+                        .isEmpty());
+        windows.entrySet()
+                .removeIf(known -> !view.services()
+                        .find(known.getKey())
+                        .map(Service::spec)
+                        .filter(spec -> spec.replicas() > 0)
+                        .flatMap(ServiceSpec::scalePolicy)
+                        .equals(Optional.of(known.getValue().policy())));
+        heard.values().stream()
+                .filter(own -> !own.isFresh(view, turn.now()))
+                .flatMap(own -> Stream.concat(
+                        own.report().requests().keySet().stream(), own.report().millicores().keySet().stream()))
+                .flatMap(service -> Stream.ofNullable(windows.get(new Id<Service>(service))))
+                .forEach(window -> window.interrupted(turn.now()));
+        Map<String, Double> requests = sums(LoadReport::requests);
+        Map<String, Double> millicores = sums(LoadReport::millicores);
+        Optional<String> silentProxy = silent(
+                view.ingress().stream().flatMap(ingress -> view.nodesIn(ingress.id()).stream()), view, turn.now());
+        for (Service service : view.servicesScaling()) {
+            LoadWindow window = windows.computeIfAbsent(
+                    service.id(),
+                    _ -> new LoadWindow(service.spec().scalePolicy().orElseThrow(), turn.now()));
+            Optional<String> unsettled = unsettled(service, view);
+            unsettled.ifPresent(_ -> window.used(turn.now()));
+            Optional<String> hold = unsettled.or(() ->
+                    window.policy().countsRequests() ? silentProxy : silent(hosts(service, view), view, turn.now()));
+            double load = switch (window.policy().measure()) {
+                case REQUESTS -> requests.getOrDefault(service.id().value(), 0.0);
+                case CPU -> millicores.getOrDefault(service.id().value(), 0.0) / 1000;
+            };
+            Demand demand = window.add(load, hold.isEmpty(), turn.now());
+            follow(service, window, demand, turn);
+            histories.put(
+                    service.id(),
+                    histories
+                            .getOrDefault(service.id(), LoadHistory.NONE)
+                            .with(
+                                    new LoadHistory.Point(
+                                            demand.load(), service.spec().replicas()),
+                                    hold.orElse(""),
+                                    turn.shown()));
+        }
+    }
+
+    private Map<String, Double> sums(Function<LoadReport, Map<String, Integer>> measure) {
+        Map<String, Double> sums = new LinkedHashMap<>();
+        heard.values()
+                .forEach(own -> measure.apply(own.report())
+                        .forEach((service, load) -> sums.merge(service, (double) load, Double::sum)));
+        return sums;
+    }
+
+    /// A service that cannot start stays awake, because asleep it would look healthy.
+    private static Optional<String> unsettled(Service service, View view) {
+        return switch (service.updateStatus().map(Service.UpdateStatus::state).orElse(Service.UpdateState.COMPLETED)) {
+            case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of("an update has not ended");
+            case COMPLETED, ROLLBACK_COMPLETED ->
+                hosts(service, view).findAny().isEmpty() ? Optional.of("no task runs") : Optional.empty();
+        };
+    }
+
+    private static Stream<Node> hosts(Service service, View view) {
+        return view.tasksOf(service.id()).stream()
+                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .flatMap(task -> task.nodeId().flatMap(view.nodes()::find).stream());
+    }
+
+    private Optional<String> silent(Stream<Node> nodes, View view, Instant now) {
+
+        return nodes.filter(node -> !node.isDown()
+                        && Optional.ofNullable(heard.get(node.id()))
+                                .filter(own -> own.isFresh(view, now))
+                                .isEmpty())
+                .findFirst()
+                .map(node -> "node %s does not report its load".formatted(node.hostname()));
+    }
+
+    private static void follow(Service service, LoadWindow window, Demand demand, Turn turn) {
+        Scaling known = service.scaling().orElse(Scaling.NONE);
+        long count = service.spec().replicas();
+        demand.step(window.policy(), count, turn.now())
+                .ifPresentOrElse(
+                        step -> take(step, service, turn),
+                        () -> store(
+                                service,
+                                count,
+                                known.withOverload(window.overload(known.overload(), demand.load(), turn.now())),
+                                turn));
+    }
+
+    private static void take(Scaling.Step step, Service service, Turn turn) {
+        store(service, step.count(), service.scaling().orElse(Scaling.NONE).stepped(step), turn);
+    }
+
+    /// A service that a user changes in this turn waits for the next tick: it has no final version yet.
+    private static void store(Service service, long count, Scaling next, Turn turn) {
+        if (!next.equals(service.scaling().orElse(Scaling.NONE))
+                && !turn.isFull()
+                && !turn.draft().changes(service)) {
+            turn.put(service.scaled(count, next));
+        }
+    }
+}

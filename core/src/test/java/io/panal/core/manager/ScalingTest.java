@@ -1,0 +1,241 @@
+package io.panal.core.manager;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.LoadReport;
+import io.panal.core.api.ClusterEvents;
+import io.panal.core.codec.Codec;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problem;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.sharing.NeededImages;
+import io.panal.core.store.Batch;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/// How the count follows the load, and what it means beside updates, rollbacks and volumes.
+class ScalingTest {
+    private static final String ROUTE = "io.panal.https=a.test:80 ";
+    private static final String USUAL = ROUTE + "min=0 max=10 requests=20 idle=60s cooldown=30s";
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+    private Id<Service> web = new Id<>("none");
+
+    /// @param labels without the prefix, unless they have a dot
+    /// @param container more fields of the container
+    private static ServiceSpec spec(String labels, String image, String container, String more) {
+        String named = Stream.of(labels.split(" +"))
+                .map(label -> label.split("=", 2))
+                .map(pair ->
+                        "'%s%s': '%s'".formatted(pair[0].contains(".") ? "" : ScalePolicy.PREFIX, pair[0], pair[1]))
+                .collect(Collectors.joining(","));
+        String json = "{'Name': 'web', 'Labels': {%s}, %s 'TaskTemplate': {'ContainerSpec': {%s 'Image': '%s'}}}"
+                .formatted(named, more, container, image);
+        return Codec.JSON.read(json.replace('\'', '"').getBytes(UTF_8), ServiceSpec.class);
+    }
+
+    private static ServiceSpec usual(String image) {
+        return spec(USUAL, image, "", "");
+    }
+
+    private void create() {
+        web = cluster.create(usual("web:1"));
+        cluster.settle();
+    }
+
+    /// All load is on the first node.
+    private void load(int amount, int seconds, String... silent) {
+        for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
+            for (FakeNode node : cluster.nodes.values()) {
+                Map<String, Integer> own =
+                        amount > 0 && node.id.equals(cluster.nodes.firstKey()) ? Map.of(web.value(), amount) : Map.of();
+                if (!List.of(silent).contains(node.id.value())) {
+                    cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, new LoadReport(own, own)));
+                }
+            }
+            cluster.advance(Duration.ofMillis(1));
+        }
+    }
+
+    private long count() {
+        return cluster.service(web).spec().replicas();
+    }
+
+    private long version() {
+        return cluster.service(web).meta().version().index();
+    }
+
+    private List<String> problems() {
+        return Problems.of(new Observation(cluster.view, cluster.nodes.firstKey(), cluster.now, Duration.ZERO)).stream()
+                .map(Problem::toString)
+                .filter(text -> text.contains("service web"))
+                .toList();
+    }
+
+    @ParameterizedTest(name = "{0}: {3}")
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            min=3 max=2 cpu=1 | "" | "" | below min
+            min=1 max=5 | "" | "" | needs a measure
+            cpu=1 | "" | "" | max: it is missing
+            max=2 cpu=70% | "" | "" | such as 0.7
+            max=2 cpu=0 | "" | "" | such as 0.7
+            max=2 cpu=1 requests=1 | "" | "" | one measure
+            max=2 cpu=1 idle=5m | "" | "" | only a service with min 0
+            max=2 cpu=1 maximum=3 | "" | "" | not known
+            max=999999 cpu=1 | "" | "" | more than the limit
+            min=0 max=2 cpu=1 | "" | "" | needs a route
+            max=2 requests=5 | "" | "" | needs a route
+            max=2 cpu=1 | "" | 'Mode': {'Global': {}}, | a global service or a job
+            max=2 cpu=1 | "" | 'Mode': {'ReplicatedJob': {}}, | a global service or a job
+            max=2 cpu=1 | 'Mounts': [{'Type': 'volume', 'Source': 'db', 'Target': '/d'}], | "" | one writer
+            a.b=c | 'Labels': {'io.panal.scale.max': '2'}, | "" | deploy.labels
+            min=0 max=1 io.panal.https=a.test:80 | "" | 'EndpointSpec': {'Ports': [{'TargetPort': 80}]}, | cannot wake
+            """)
+    void whatCannotWorkIsRefused(String labels, String container, String more, String why) {
+        assertThat(cluster.tryCreate(spec(labels, "web:1", container, more)))
+                .isInstanceOf(Answer.Refused.class)
+                .asString()
+                .contains(why);
+    }
+
+    @Test
+    void theCountGoesUpQuicklyAndDownSlowlyAndEachStepIsAnEvent() {
+        create();
+        load(46, 6);
+        assertThat(cluster.running(web)).hasSize(3);
+        load(5, 28);
+        assertThat(count()).isEqualTo(3);
+        load(5, 10);
+        assertThat(cluster.running(web)).hasSize(1);
+        load(0, 58);
+        assertThat(count()).isEqualTo(1);
+        load(0, 4);
+        assertThat(cluster.view.tasksOf(web)).isEmpty();
+        assertThat(problems()).isEmpty();
+        assertThat(NeededImages.of(cluster.view)).contains(NeededImages.key("web:1"));
+        load(1, 1);
+        assertThat(cluster.running(web)).hasSize(1);
+
+        List<String> reasons = new ArrayList<>();
+        View view = View.EMPTY;
+        for (Batch batch : cluster.log) {
+            ClusterEvents.of(view, batch).stream()
+                    .filter(event -> event.attributes().containsKey("replicas.new"))
+                    .forEach(event -> reasons.add(event.attributes().get("reason")));
+            view = view.after(batch);
+        }
+        assertThat(reasons)
+                .doesNotContainNull()
+                .containsSubsequence(
+                        "46 open requests, 20 for each task: 3", "no request for 1m0s: 0", "a request waits: 1");
+    }
+
+    @Test
+    void coresScaleAServiceWithoutARoute() {
+        web = cluster.create(spec("min=2 max=9 cpu=0.7", "web:1", "", ""));
+        assertThat(count()).isEqualTo(2);
+        load(2100, 7);
+        assertThat(count()).isEqualTo(3);
+        load(0, 310);
+        assertThat(count()).isEqualTo(2);
+    }
+
+    @Test
+    void aNewLeaderAndASilentNodeDoNotScaleDown() {
+        create();
+        load(100, 6);
+        load(1, 25);
+        cluster.changeLeader();
+        load(1, 25);
+        assertThat(count()).isEqualTo(5);
+        load(0, 100, "node2");
+        assertThat(count()).isEqualTo(5);
+        load(0, 2);
+        assertThat(count()).isZero();
+    }
+
+    @Test
+    void aRunningUpdateScalesUpAndNotDown() {
+        create();
+        load(60, 6);
+        cluster.update(web, spec(USUAL, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
+        load(0, 100);
+        assertThat(count()).isEqualTo(3);
+        load(100, 6);
+        assertThat(count()).isEqualTo(5);
+    }
+
+    @Test
+    void aStepDisturbsNeitherAnUpdateNorItsRollback() {
+        create();
+        long read = version();
+        load(60, 6);
+        assertThat(cluster.ask(new Command.UpdateService(web, read, usual("web:2"), false, "")))
+                .asString()
+                .contains("its count is 3 and not 1");
+        load(100, 30);
+        assertThat(cluster.ask(new Command.UpdateService(web, read, usual("web:3"), false, "")))
+                .isInstanceOf(Answer.OutOfSequence.class);
+        assertThat(cluster.update(web, usual("web:2").withScaledCount(9)))
+                .asString()
+                .contains("5 and not 9");
+
+        cluster.ask(new Command.UpdateService(web, version(), usual("web:2"), true, ""));
+
+        assertThat(cluster.service(web).spec()).isEqualTo(usual("web:1").withScaledCount(5));
+    }
+
+    @Test
+    void aLoadBeyondTheMaximumIsAProblemWhileItLasts() {
+        create();
+        load(300, 15);
+        assertThat(problems()).isEmpty();
+        load(300, 12);
+        assertThat(problems()).singleElement().asString().contains("its maximum of 10", "io.panal.scale.max=15 web");
+        load(100, 27);
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void aServiceThatFindsNoRoomIsAProblemAndDoesNotSleep() {
+        cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
+        create();
+        load(0, 100);
+        assertThat(problems()).singleElement().asString().contains("is not placed");
+    }
+
+    @Test
+    void aSleepingServiceIsStillItsVolumesWriter() {
+        String mount = "'Mounts': [{'Type': 'volume', 'Source': 'db', 'Target': '/d'}],";
+        var by = new Deployment("", List.of(), List.of(), false);
+        web = cluster.create(spec(ROUTE + "min=0 max=1 idle=5s", "web:1", mount, ""));
+        load(0, 10);
+        assertThat(count()).isZero();
+        ServiceSpec other = Codec.JSON.bind(
+                ((ObjectNode) Codec.JSON.tree(spec("a.b=c", "db:1", mount, ""))).put("Name", "other"),
+                ServiceSpec.class);
+
+        assertThat(cluster.ask(new Command.CreateService(new Id<>("other"), other, "").withDeployment(by)))
+                .asString()
+                .contains("has a writer, service web");
+    }
+}

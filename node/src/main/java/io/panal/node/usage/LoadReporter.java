@@ -1,0 +1,165 @@
+package io.panal.node.usage;
+
+import static java.lang.System.Logger.Level.DEBUG;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.Health;
+import io.panal.containers.plan.Owner;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.LoadReport;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Id;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Service;
+import io.panal.kernel.system.CgroupMeter;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.proxy.haproxy.RequestCounter;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Tells the leader the load of the services that scale. While all of them sleep, it does nothing.
+public final class LoadReporter implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(LoadReporter.class.getName());
+
+    /// A program's start takes processor time that is no load. If it counted, each new task would ask for more.
+    private static final Duration WARM_UP = Duration.ofSeconds(10);
+
+    private final Containers containers;
+    private final RequestCounter requests;
+    private final Semaphore asked = new Semaphore(0);
+    private final Stopwatch uptime = Stopwatch.started();
+    private final CgroupMeter meter = new CgroupMeter();
+    private volatile Wanted wanted = new Wanted(Set.of(), Map.of(), Duration.ZERO);
+    private volatile Optional<Thread> thread = Optional.empty();
+
+    /// By container.
+    private Map<String, Reading> readings = Map.of();
+
+    /// @param counted the services with ready tasks whose requests count
+    /// @param targets the cores for each task of those that scale by them, and have a task here
+    private record Wanted(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
+        boolean isNothing() {
+            return counted.isEmpty() && targets.isEmpty();
+        }
+    }
+
+    private record Reading(long cpuNanos, Duration at, double cores) {}
+
+    public LoadReporter(Containers containers, RequestCounter requests) {
+        this.containers = containers;
+        this.requests = requests;
+    }
+
+    public void start(Consumer<LoadReport> leader) {
+        requests.onWaiting(asked::release);
+        thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
+    }
+
+    public void ordered(Assignments orders) {
+        Set<Id<Service>> counted = orders.network().overlays().stream()
+                .filter(NetworkOrders.Overlay::ingress)
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(service ->
+                        service.counted().isPresent() && !service.backends().isEmpty())
+                .map(NetworkOrders.Balanced::id)
+                .collect(Collectors.toSet());
+        Map<Id<Service>, Double> targets = new HashMap<>();
+        for (Assignment task : orders.tasks()) {
+            ScalePolicy.of(task.service().labels())
+                    .filter(policy -> policy.measure() == ScalePolicy.Measure.CPU)
+                    .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
+        }
+        boolean hasRested = wanted.isNothing();
+        wanted = new Wanted(
+                counted, targets, LoadReport.period(orders.network().nodes().size()));
+        if (hasRested && !wanted.isNothing()) {
+            asked.release();
+        }
+    }
+
+    private void run(Consumer<LoadReport> leader) {
+        LoadReport last = LoadReport.NONE;
+        try {
+            while (true) {
+                if (wanted.isNothing() && last.equals(LoadReport.NONE)) {
+                    asked.acquire();
+                } else {
+                    boolean _ = asked.tryAcquire(wanted.period().toNanos(), TimeUnit.NANOSECONDS);
+                }
+                asked.drainPermits();
+                try {
+                    last = new LoadReport(requests.count(wanted.counted()), millicores(wanted.targets()));
+                    leader.accept(last);
+                } catch (IOException unknown) {
+                    // Silence keeps the leader from scaling down.
+                    LOG.log(DEBUG, () -> "could not count requests reason=" + unknown.getMessage());
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Map<String, Integer> millicores(Map<Id<Service>, Double> targets) {
+        Map<String, Integer> sums = new HashMap<>();
+        Map<String, Reading> next = new HashMap<>();
+        for (Container container : targets.isEmpty() ? List.<Container>of() : containers.list()) {
+            Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
+            Optional<Double> target = service.map(targets::get);
+            if (target.isPresent() && container.state() instanceof ContainerState.Running running) {
+                boolean isWarming = Duration.between(running.startedAt(), Instant.now())
+                                        .abs()
+                                        .compareTo(WARM_UP)
+                                < 0
+                        || container
+                                .health()
+                                .filter(own -> own.status() == Health.Status.STARTING)
+                                .isPresent();
+                read(container).ifPresent(reading -> {
+                    next.put(container.id(), reading);
+                    double cores = isWarming ? Math.min(reading.cores(), target.get()) : reading.cores();
+                    sums.merge(service.orElseThrow().value(), (int) (1000 * cores), Integer::sum);
+                });
+            }
+        }
+        readings = next;
+        return sums;
+    }
+
+    /// Empty if it has just ended. A moment is too short for a measurement, so the former one holds then.
+    private Optional<Reading> read(Container container) {
+        try {
+            var now = new Reading(meter.of(containers.cgroup(container)).cpuNanos(), uptime.elapsed(), 0);
+            Reading before = readings.getOrDefault(container.id(), now);
+            Duration time = now.at().minus(before.at());
+            return Optional.of(
+                    time.toMillis() < 500
+                            ? before
+                            : new Reading(
+                                    now.cpuNanos(),
+                                    now.at(),
+                                    Math.max(0, now.cpuNanos() - before.cpuNanos()) / (double) time.toNanos()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.ifPresent(Thread::interrupt);
+    }
+}

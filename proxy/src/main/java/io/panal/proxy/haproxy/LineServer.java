@@ -1,0 +1,89 @@
+package io.panal.proxy.haproxy;
+
+import static java.lang.System.Logger.Level.WARNING;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.kernel.system.LastingThreads;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// Answers `routes.lua` on a Unix socket in HAProxy's root directory: one line for one line, on one thread.
+final class LineServer {
+    private static final System.Logger LOG = System.getLogger(LineServer.class.getName());
+    private static final int QUEUE = 128;
+    private static final int QUESTION_BYTES_MAX = 1024;
+
+    private final Path socket;
+    private final UnaryOperator<String> answers;
+    private Optional<Thread> thread = Optional.empty();
+
+    LineServer(Path socket, UnaryOperator<String> answers) {
+        this.socket = socket;
+        this.answers = answers;
+    }
+
+    /// Safe to repeat.
+    void listen(boolean isWanted) throws IOException {
+        if (!isWanted) {
+            stop();
+        } else if (thread.filter(Thread::isAlive).isEmpty() || !Files.exists(socket)) {
+            stop();
+            Files.deleteIfExists(socket);
+            var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            try {
+                server.bind(UnixDomainSocketAddress.of(socket), QUEUE);
+                Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
+            } catch (IOException failed) {
+                server.close();
+                throw failed;
+            }
+            thread = Optional.of(
+                    LastingThreads.platform(socket.getFileName().toString()).start(() -> run(server)));
+        }
+    }
+
+    void stop() {
+        thread.ifPresent(Thread::interrupt);
+        thread = Optional.empty();
+    }
+
+    private void run(ServerSocketChannel server) {
+        try (server) {
+            while (true) {
+                answer(server.accept());
+            }
+        } catch (IOException failed) {
+            if (!Thread.currentThread().isInterrupted()) {
+                LOG.log(
+                        WARNING,
+                        () -> "cannot answer HAProxy, trying again socket=%s reason=%s"
+                                .formatted(socket, failed.getMessage()));
+            }
+        }
+    }
+
+    private void answer(SocketChannel haproxy) {
+        try (haproxy) {
+            var question = ByteBuffer.allocate(QUESTION_BYTES_MAX);
+            while (haproxy.read(question) > 0) {
+                String line = new String(question.array(), 0, question.position(), ISO_8859_1);
+                if (line.endsWith("\n")) {
+                    haproxy.write(UTF_8.encode(answers.apply(line.strip()) + "\n"));
+                    return;
+                }
+            }
+        } catch (IOException _) {
+            // The client has left.
+        }
+    }
+}

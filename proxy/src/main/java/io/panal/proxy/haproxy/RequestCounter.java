@@ -1,0 +1,117 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/// Counts the requests of services that scale. Only those count that have passed their route's guards.
+///
+/// HAProxy's statistics have the requests that have reached a task. For those that wait for one, `routes.lua`
+/// sends the line `BACKEND COUNT` at the first, and then once a second.
+public final class RequestCounter {
+    private static final Duration REMEMBERED = Duration.ofMillis(2500);
+    private static final Pattern WAITING = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
+
+    private final HaproxySocket socket;
+    private final LineServer server;
+
+    /// By target.
+    private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
+    private volatile Layout layout = Layout.NONE;
+    private volatile boolean hasPredecessors;
+    private volatile Runnable listener = () -> {};
+    private Map<String, Long> totals = Map.of();
+
+    private record Waiting(int count, Deadline forgotten) {}
+
+    RequestCounter(HaproxyFiles files) {
+        socket = new HaproxySocket(files, Duration.ofSeconds(2));
+        server = new LineServer(files.waitingSocket(), this::heard);
+    }
+
+    /// @param called when requests begin to wait for a service; must not block
+    public void onWaiting(Runnable called) {
+        listener = called;
+    }
+
+    /// Only for the thread that changes HAProxy.
+    void follow(Layout next, boolean isReloaded) throws IOException {
+        layout = next;
+        hasPredecessors = isReloaded;
+        server.listen(next.hasSleepers());
+        if (!waiting.isEmpty()) {
+            waiting.keySet().retainAll(Set.copyOf(next.awaited(Instant.now())));
+        }
+    }
+
+    void stop() {
+        layout = Layout.NONE;
+        server.stop();
+    }
+
+    private String heard(String line) {
+        Matcher parts = WAITING.matcher(line);
+        List<Layout.Backend> backends = layout.backends();
+        if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
+            String target = backends.get(Integer.parseInt(parts.group(1))).target();
+            Waiting former =
+                    waiting.put(target, new Waiting(Integer.parseInt(parts.group(2)), Deadline.after(REMEMBERED)));
+            if (former == null || former.forgotten().isOver()) {
+                listener.run();
+            }
+        }
+        return "";
+    }
+
+    /// The value of [io.panal.core.agent.LoadReport#requests]. Only for one thread.
+    ///
+    /// @param awake the services with ready tasks
+    /// @throws IOException if HAProxy does not answer
+    public Map<String, Integer> count(Set<Id<Service>> awake) throws IOException {
+        Map<String, Integer> counts = new HashMap<>();
+        waiting.values().removeIf(own -> own.forgotten().isOver());
+        waiting.forEach((target, own) -> counts.merge(Sites.service(target), own.count(), Integer::sum));
+        List<Layout.Backend> backends = layout.backends();
+        List<Integer> numbers = IntStream.range(0, backends.size())
+                .filter(number -> !backends.get(number).servers().isEmpty()
+                        && awake.contains(new Id<Service>(
+                                Sites.service(backends.get(number).target()))))
+                .boxed()
+                .toList();
+        Map<String, Long> next = new HashMap<>();
+        for (var counted : socket.requests(numbers).entrySet()) {
+            Layout.Backend backend = backends.get(counted.getKey());
+            long total = counted.getValue().total();
+            int open = Math.max(counted.getValue().open(), hasPredecessors ? connections(backend) : 0);
+            next.put(backend.target(), total);
+            if (open > 0 || total != totals.getOrDefault(backend.target(), 0L)) {
+                counts.merge(Sites.service(backend.target()), open, Integer::sum);
+            }
+        }
+        totals = next;
+        return counts;
+    }
+
+    /// Only the kernel knows the WebSockets of former processes. An idle connection counts too, until it is
+    /// closed.
+    private static int connections(Layout.Backend backend) throws IOException {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+            return sockets.connectionsTo(backend.servers().stream()
+                    .map(address -> new Layout.Server(0, address).socketAddress())
+                    .toList());
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.panal.simulator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.LoadReport;
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Steps, spikes and waves of requests, while leaders and workers fail. `-Dpanal.seeds=N` tries more seeds.
+class LoadTest {
+    private static final Id<Service> WEB = new Id<>("0123456789abcdefghijklmno");
+    private static final int TARGET = 20;
+    private static final int MAX = 12;
+    private static final int COOLDOWN = 60;
+    private static final int SECONDS = 400;
+    private static final String SPEC = """
+            {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}},
+             "Labels": {"io.panal.https": "web.test:80", "io.panal.scale.min": "0", "io.panal.scale.max": "12",
+             "io.panal.scale.requests": "20", "io.panal.scale.cooldown": "60s", "io.panal.scale.idle": "70s"}}
+            """;
+
+    enum Shape {
+        STEPS(second -> List.of(20, 200, 60, 500).get(second / 100)),
+        SPIKES(second -> second % 130 < 10 ? 150 : 0),
+        WAVES(second -> (int) (100 + 80 * Math.sin(second / 6.0))),
+        AT_A_BORDER(second -> second / 80 % 2 == 0 ? 61 : 58);
+
+        final IntUnaryOperator load;
+
+        Shape(IntUnaryOperator load) {
+            this.load = load;
+        }
+    }
+
+    static Stream<Arguments> runs() {
+        return Stream.of(Shape.values())
+                .flatMap(shape -> IntStream.rangeClosed(0, Integer.getInteger("panal.seeds", 2))
+                        .mapToObj(seed -> Arguments.of(shape, seed)));
+    }
+
+    /// Seed 0 has no faults.
+    @ParameterizedTest(name = "{0}, seed {1}")
+    @MethodSource("runs")
+    void theCountFollowsTheLoadWithoutSwinging(Shape shape, int seed) {
+        SimulatedSwarm swarm = SimulatedSwarm.of(new World(seed), 3, 2);
+        assertThat(swarm.await(
+                        swarm.managers().getFirst(),
+                        new Command.CreateService(WEB, Codec.JSON.read(SPEC.getBytes(UTF_8), ServiceSpec.class), "")))
+                .isInstanceOf(Answer.Done.class);
+        int lastUp = 0;
+        for (int second = 0; second < SECONDS; second++) {
+            long before = count(swarm);
+            if (seed > 0 && second % 100 == seed * 7 % 60) {
+                disturb(swarm);
+            }
+            pass(swarm, shape.load.applyAsInt(second));
+            assertThat(count(swarm)).isBetween(0L, (long) MAX);
+            lastUp = count(swarm) > before ? second : lastUp;
+            if (count(swarm) < before) {
+                if (shape == Shape.WAVES || shape == Shape.AT_A_BORDER) {
+                    // Until a dead entrance is down, its last requests count beside those of the next.
+                    assertThat(seed).isPositive();
+                    assertThat(count(swarm)).isGreaterThanOrEqualTo(shape == Shape.WAVES ? 8 : 3);
+                }
+                assertThat(second - lastUp).as("seconds since the last step up").isGreaterThanOrEqualTo(COOLDOWN - 1);
+                assertThat(count(swarm)).isGreaterThanOrEqualTo(needed(shape, second));
+            }
+            if (seed == 0) {
+                assertThat((long) swarm.running().size())
+                        .as("at %d s", second)
+                        .isGreaterThanOrEqualTo(needed(shape, second));
+            }
+        }
+        IntStream.range(0, 110).forEach(_ -> pass(swarm, 0));
+        assertThat(swarm.running()).isEmpty();
+        IntStream.range(0, 5).forEach(_ -> pass(swarm, 1));
+        assertThat(swarm.running()).hasSize(1);
+    }
+
+    /// For the load that has lasted for ten seconds.
+    private static long needed(Shape shape, int second) {
+        return second < 9
+                ? 0
+                : Math.min(
+                        MAX,
+                        Math.ceilDiv(
+                                IntStream.rangeClosed(second - 9, second)
+                                        .map(shape.load)
+                                        .min()
+                                        .orElseThrow(),
+                                TARGET));
+    }
+
+    private static long count(SimulatedSwarm swarm) {
+        return swarm.view().services().require(WEB).spec().replicas();
+    }
+
+    /// One second, in which the requests enter at the last machine that has power.
+    private static void pass(SimulatedSwarm swarm, int load) {
+        SimulatedMachine entrance = swarm.machines().stream()
+                .filter(SimulatedMachine::hasPower)
+                .toList()
+                .getLast();
+        for (SimulatedMachine machine : swarm.machines()) {
+            var report = machine == entrance && load > 0
+                    ? new LoadReport(Map.of(WEB.value(), load), Map.of())
+                    : LoadReport.NONE;
+            swarm.agentOn(machine).link().ifPresent(link -> link.up(new Upward.OfLoad(report)));
+        }
+        swarm.world().advance(Duration.ofSeconds(1));
+    }
+
+    private static void disturb(SimulatedSwarm swarm) {
+        World world = swarm.world();
+        SimulatedMachine victim = world.happens(500)
+                ? swarm.machine("leader").orElseThrow()
+                : swarm.machines().getLast();
+        switch (world.chance().nextInt(4)) {
+            case 0 -> swarm.crash(victim);
+            case 1 -> swarm.stopDaemon(victim);
+            case 2 -> swarm.partition(List.of(List.of(victim)));
+            default -> victim.misadjust(Duration.ofMinutes(10));
+        }
+        world.after(world.between(2_000, 30_000), () -> {
+            swarm.heal();
+            swarm.restart(victim);
+        });
+    }
+}
