@@ -9,6 +9,7 @@ import { ask, Refusal } from '../server.js';
 import { clockTime } from '../session/Clock.js';
 import { say } from '../words.js';
 import { forget, remembered } from './remembered.js';
+import { sessionName } from '../session/names.js';
 
 const AGAIN_MS = 5000;
 
@@ -40,7 +41,8 @@ export function Sessions({ isTeacher }) {
     }, [isTeacher]);
 
     /** @param {Session} session */
-    async function close({ key, name }) {
+    async function close({ key, name: given }) {
+        const name = sessionName({ name: given });
         const text = say('home.closeWhat');
         if (!(await question({ title: say('home.closeSession', { name }), text, action: say('home.close'), danger: true }))) return;
         await attempt(() => ask('DELETE', '/api/sessions/' + key));
@@ -54,11 +56,11 @@ export function Sessions({ isTeacher }) {
                 const running = session.machines.filter((machine) => machine.state === 'running').length;
                 const left = Math.max(0, Math.round((Date.parse(session.endsAt) - Date.now()) / 60_000) * 60);
                 return html`<li key=${session.key}>
-                    <a class="grow clip" href=${'/s/' + session.key}>${session.name}</a>
+                    <a class="grow clip" href=${'/s/' + session.key}>${sessionName(session)}</a>
                     ${session.lesson && html`<span class="mark">${session.lesson.name}</span>`}
                     <span class="soft">${say('home.running', { running, all: session.machines.length })}</span>
                     <span class="soft mono" title=${say('session.timeLeft')}>${clockTime(left).slice(0, -3)} h</span>
-                    <${Button} icon="close" bare small kind="quiet" label=${say('home.closeSession', { name: session.name })} onClick=${() => close(session)} />
+                    <${Button} icon="close" bare small kind="quiet" label=${say('home.closeSession', { name: sessionName(session) })} onClick=${() => close(session)} />
                 </li>`;
             })}
         </ul>

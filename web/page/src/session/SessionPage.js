@@ -16,6 +16,7 @@ import { Machines } from './Machines.js';
 import { Notices } from './Notices.js';
 import { Panes } from './Panes.js';
 import { Areas, Top } from './Top.js';
+import { sessionName } from './names.js';
 
 /** @param {{ sessionKey: string }} given */
 export function SessionPage({ sessionKey }) {
@@ -25,7 +26,7 @@ export function SessionPage({ sessionKey }) {
     useSignalEffect(() => {
         const session = live.session.value;
         if (!session) return;
-        document.title = session.name + ' · Panal';
+        document.title = sessionName(session) + ' · Panal';
         remember(session);
         desk.follow(session.machines);
     });
@@ -34,7 +35,7 @@ export function SessionPage({ sessionKey }) {
     useLayoutEffect(() => {
         if (session) show('lesson', Boolean(session.lesson));
     }, [!session, session?.lesson?.name]);
-    if (live.ended.value) return html`<${Ended} sessionKey=${sessionKey} name=${session?.name} />`;
+    if (live.ended.value) return html`<${Ended} sessionKey=${sessionKey} name=${session && sessionName(session)} />`;
     if (!session) return html`<main class="waiting"><span class="spinner" /> ${say('parts.loading')}</main>`;
 
     const size = sizes();

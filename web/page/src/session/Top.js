@@ -14,10 +14,11 @@ import { say } from '../words.js';
 import { Clock } from './Clock.js';
 import { Invite } from './Invite.js';
 import { area, isNarrow, isShown, show } from './layout.js';
+import { sessionName } from './names.js';
 
 /** @param {Session} session */
 async function close(session) {
-    const text = say('session.closeWhat', { name: session.name });
+    const text = say('session.closeWhat', { name: sessionName(session) });
     if (!(await question({ title: say('session.close'), text, action: say('session.close'), danger: true }))) return;
     await attempt(() => ask('DELETE', '/api/sessions/' + session.key));
 }
@@ -70,7 +71,7 @@ export function Top({ session }) {
     const isBusy = session.state === 'making';
     return html`<header class="top">
         <a class="top-home" href="/" aria-label=${say('parts.home')} title=${say('parts.home')}><${Cell} /></a>
-        <h1 class="clip">${session.name}</h1>
+        <h1 class="clip">${sessionName(session)}</h1>
         <div class="top-note soft clip" role="status">
             ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.step ? say('session.step.' + session.step.kind, session.step) : say('session.making'))}
             ${!isBusy && session.note && html`<span class="mark bad clip" title=${withoutKeys(session.note)}><span class="clip">${say('session.failed')} ${quoted(withoutKeys(session.note))}</span></span>`}

@@ -1,5 +1,7 @@
-// What panes are called.
-import { say } from '../words.js';
+// What panes and sessions are called.
+import { addWords, say } from '../words.js';
+
+addWords({ 'session.numbered': ['session {number}', 'sesión {number}'] });
 
 /** A machine's first terminal has the machine's name. @param {import('./desk.js').Pane} pane */
 export function paneName({ machine, kind, number }) {
@@ -9,3 +11,6 @@ export function paneName({ machine, kind, number }) {
 
 /** The id of a pane's element. @param {string} id */
 export const panelId = (id) => 'pane-' + id.replaceAll('/', '-');
+
+/** The server calls a session without a name `session 1`. @param {{ name: string }} session */
+export const sessionName = ({ name }) => name.replace(/^session (\d+)$/, (_, number) => say('session.numbered', { number }));
