@@ -119,7 +119,7 @@ final class ContainerRecords {
         return options(runtime(plan));
     }
 
-    private Any options(Runtimes.Program runtime) throws ContainersException {
+    Any options(Runtimes.Program runtime) throws ContainersException {
         if (!runtime.isByRuncShim()) {
             return Any.getDefaultInstance();
         }

@@ -66,7 +66,13 @@ public final class Crun {
         }
     }
 
-    /// Clients choose the exit codes 126 and 127 by runc's words.
+    /// Whether a start has failed because this crun was built without the system call for the option `rro`. It lists
+/// the option all the same (`findings/crun-lists-rro-that-its-build-lacks.sh`).
+public static boolean lacksDeepReadOnly(ContainersException failed) {
+    return failed.text().matches("(?s)[^`]*OCI runtime create failed: mount_setattr `.*`: Function not implemented.*");
+}
+
+/// Clients choose the exit codes 126 and 127 by runc's words.
     static String inWordsOfRunc(String failure) {
         if (!failure.contains("OCI runtime")) {
             return failure;

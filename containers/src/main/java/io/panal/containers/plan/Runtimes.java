@@ -39,13 +39,13 @@ public record Runtimes(Map<String, String> configured, String usual) {
 
     /// Without any configured runtime.
     public static Runtimes standard() {
-        return new Runtimes(Map.of(), RUNC);
+        return new Runtimes(Map.of(), quickest(Map.of()));
     }
 
     /// @param shim its name in containerd
     /// @param path of the program that runc's shim calls; empty for `runc` on the search path, and for other shims
     public record Program(String shim, String path) {
-        private static final Program OF_RUNC = new Program(RUNC_SHIM, "");
+        public static final Program OF_RUNC = new Program(RUNC_SHIM, "");
 
         public boolean isByRuncShim() {
             return shim.equals(RUNC_SHIM);
