@@ -33,7 +33,8 @@ class RecordedAnswersTest {
 
     @BeforeAll
     static void start() throws Exception {
-        daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
+        // The recordings have the name and the words of runc.
+        daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--default-runtime", "runc"));
         run(List.of("../setup/docker-buildx.sh", CLIENT.toString()));
         assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
     }
