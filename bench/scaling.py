@@ -105,7 +105,7 @@ def wake():
             until(lambda: not docker("service ps -q lazy"))
             time.sleep(0.5)
             if rival:
-                times["Docker"].append(float(run("nsenter", "-nt", str(rival.pid), sys.executable, "-c", DOCKER_RUN, env=env)))
+                times["Docker"].append(float(run("nsenter", "-n", "-t", str(rival.pid), sys.executable, "-c", DOCKER_RUN, env=env)))
             began = time.time()
             assert ask(NODES[number % 3], "lazy") == "200"
             times["Panal"].append(time.time() - began)

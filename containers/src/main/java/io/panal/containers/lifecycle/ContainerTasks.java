@@ -1,9 +1,6 @@
 package io.panal.containers.lifecycle;
 
 import com.google.protobuf.Any;
-import io.panal.containers.plan.Crun;
-import io.panal.containers.plan.Runtimes;
-
 import io.panal.containerd.process.Process;
 import io.panal.containerd.snapshots.MountsRequest;
 import io.panal.containerd.snapshots.PrepareSnapshotRequest;
@@ -20,6 +17,8 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.Crun;
+import io.panal.containers.plan.Runtimes;
 import io.panal.containers.store.Containerd;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.ProcessStatus;
@@ -78,23 +77,26 @@ final class ContainerTasks {
     ///
     /// @return the process id
     int create(TrackedContainer container) throws IOException {
-try {
-    return create(container, records.options(container.plan()));
-} catch (ContainersException failed) {
-    if (!Crun.lacksDeepReadOnly(failed)) {
-        throw failed;
+        try {
+            return create(container, records.options(container.plan()));
+        } catch (ContainersException failed) {
+            if (!Crun.lacksDeepReadOnly(failed)) {
+                throw failed;
+            }
+            LOG.log(
+                    Level.WARNING,
+                    () -> "this build of crun cannot mount a directory read-only, so runc runs the container id="
+                            + container.id());
+            return create(container, records.options(Runtimes.Program.OF_RUNC));
+        }
     }
-    LOG.log(Level.WARNING, () -> "this build of crun cannot mount a directory read-only, so runc runs the container id=" + container.id());
-    return create(container, records.options(Runtimes.Program.OF_RUNC));
-}
-}
 
-private int create(TrackedContainer container, Any options) throws IOException {
+    private int create(TrackedContainer container, Any options) throws IOException {
         var streams = streams(container);
         Files.createDirectories(settings.pipes(container.id()));
         streams.make();
         openStreams(container);
-        
+
         var create = CreateTaskRequest.newBuilder()
                 .setContainerId(container.id())
                 .addAllRootfs(mounts(container))

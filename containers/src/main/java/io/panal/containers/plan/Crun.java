@@ -53,7 +53,7 @@ public final class Crun {
         if (!runtime.directory().equals(NAME) || !Files.exists(SECOND_HIERARCHY.resolve("cgroup.controllers"))) {
             return runtime.path();
         }
-        String text = WITHOUT_SECOND_HIERARCHY.replace("CRUN",  runtime.path().replace("'", "'\\''"));
+        String text = WITHOUT_SECOND_HIERARCHY.replace("CRUN", runtime.path().replace("'", "'\\''"));
         Path script = data.toAbsolutePath().resolve("crun-" + Integer.toHexString(text.hashCode()));
         try {
             if (!Files.isExecutable(script) || !Files.readString(script).equals(text)) {
@@ -66,13 +66,14 @@ public final class Crun {
         }
     }
 
-    /// Whether a start has failed because this crun was built without the system call for the option `rro`. It lists
-/// the option all the same (`findings/crun-lists-rro-that-its-build-lacks.sh`).
-public static boolean lacksDeepReadOnly(ContainersException failed) {
-    return failed.text().matches("(?s)[^`]*OCI runtime create failed: mount_setattr `.*`: Function not implemented.*");
-}
+    /// Whether a start has failed because this crun was built without the system call for the option `rro`. It
+    /// lists the option all the same (`findings/crun-lists-rro-that-its-build-lacks.sh`).
+    public static boolean lacksDeepReadOnly(ContainersException failed) {
+        return failed.text()
+                .matches("(?s)[^`]*OCI runtime create failed: mount_setattr `.*`: Function not implemented.*");
+    }
 
-/// Clients choose the exit codes 126 and 127 by runc's words.
+    /// Clients choose the exit codes 126 and 127 by runc's words.
     static String inWordsOfRunc(String failure) {
         if (!failure.contains("OCI runtime")) {
             return failure;

@@ -165,7 +165,10 @@ public record RuntimeSpecification(
                 var below = bind.below().orElse(MountPlan.Below.SAME);
                 options.add(below == MountPlan.Below.ABSENT ? "bind" : "rbind");
                 options.add(bind.readOnly() ? "ro" : "rw");
-                if (bind.readOnly() && below == MountPlan.Below.SAME && KernelVersion.hasDeepReadOnly() && !Files.isRegularFile(Path.of(bind.source()))) {
+                if (bind.readOnly()
+                        && below == MountPlan.Below.SAME
+                        && KernelVersion.hasDeepReadOnly()
+                        && !Files.isRegularFile(Path.of(bind.source()))) {
                     options.add("rro");
                 }
                 options.add(bind.mode());

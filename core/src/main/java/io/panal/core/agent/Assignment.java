@@ -160,8 +160,8 @@ public record Assignment(
     /// @param labels the service's labels, not its containers'
     public record ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {}
 
-    /// Whether it may end together with a few other tasks: the swarm always replaces it, it writes to no volume, and
-    /// its service has another replica. That is the first, which a smaller count keeps.
+    /// Whether it may end together with a few other tasks: the swarm always replaces it, it writes to no volume,
+    /// and its service has another replica. That is the first, which a smaller count keeps.
     public boolean mayShareShim() {
         TaskSpec.RestartPolicy restart = spec.restart();
         return slot > 1

@@ -28,7 +28,8 @@ class CommandLineIT {
     private static final String RESTORE =
             "  recover     Remove all nodes that are not ready, and restore their volumes on the others\n"
                     + "  restore     Restore a lost swarm from the repository that FILE describes\n";
-    private static final String WHY = "  why         Say why tasks of a service do not run, node by node\n";
+    private static final String WHY =
+            "  why         Say why tasks of a service do not run, node by node, and how it scales\n";
 
     private static final String MANAGER = "manager-1";
     private static final String SERVICE = "beside";
