@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /// A file of any kind that a stranger controls. The handle stays with this file, whatever takes its name later.
 ///
@@ -115,16 +116,29 @@ public final class FileHandle implements Closeable {
                     Instant.ofEpochSecond(Math.clamp(statx.get(JAVA_LONG, 112), -1L << 40, 1L << 40)),
                     statx.get(JAVA_INT, 128),
                     statx.get(JAVA_INT, 132));
-            this.inode = new Inode(
-                    statx.get(JAVA_LONG, 136),
-                    statx.get(JAVA_LONG, 32),
-                    statx.get(JAVA_INT, 16),
-                    statx.get(JAVA_LONG, 48) * 512,
-                    statx.get(JAVA_LONG, 112) * 1_000_000_000 + statx.get(JAVA_INT, 120),
-                    statx.get(JAVA_LONG, 96) * 1_000_000_000 + statx.get(JAVA_INT, 104));
+            this.inode = inode(statx);
         } catch (KernelException refused) {
             SystemCalls.close(descriptor);
             throw refused;
+        }
+    }
+
+    private static Inode inode(MemorySegment statx) {
+        return new Inode(
+                statx.get(JAVA_LONG, 136),
+                statx.get(JAVA_LONG, 32),
+                statx.get(JAVA_INT, 16),
+                statx.get(JAVA_LONG, 48) * 512,
+                statx.get(JAVA_LONG, 112) * 1_000_000_000 + statx.get(JAVA_INT, 120),
+                statx.get(JAVA_LONG, 96) * 1_000_000_000 + statx.get(JAVA_INT, 104));
+    }
+
+    /// The inode of a name in this directory, with one system call instead of a handle's three; empty for a directory.
+    Optional<Inode> inodeOfFile(byte[] name) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment statx = arena.allocate(256, 8);
+            call("stat", STATX, descriptor, text(arena, name), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, statx.address());
+            return (statx.get(JAVA_SHORT, 28) & 0170000) == 0040000 ? Optional.empty() : Optional.of(inode(statx));
         }
     }
 

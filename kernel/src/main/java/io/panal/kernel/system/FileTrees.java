@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 
 /// Visits, measures and deletes directories with everything in them, even while a stranger changes them.
 ///
@@ -45,8 +47,14 @@ public final class FileTrees {
     ///
     /// @throws IOException also if the tree does not exist, or has more than 128 levels
     public static void walk(byte[] tree, Visitor visitor) throws IOException {
+        walk(tree, visitor, Optional.empty());
+    }
+
+    /// @param files if present, it gets the path and inode of all but directories, in place of the visitor
+    public static void walk(byte[] tree, Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files)
+            throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
-            new Walk(visitor).visit(top, new byte[0], 0);
+            new Walk(visitor, files).visit(top, new byte[0], 0);
         }
     }
 
@@ -54,9 +62,11 @@ public final class FileTrees {
         private static final int OBJECT_BYTES = 32;
 
         private final Visitor visitor;
+        private final Optional<BiConsumer<byte[], FileHandle.Inode>> files;
         private long freeBytes = 4 << 20;
 
-        Walk(Visitor visitor) {
+        Walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) {
+            this.files = files;
             this.visitor = visitor;
         }
 
@@ -88,6 +98,11 @@ public final class FileTrees {
         private void enter(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
+                Optional<FileHandle.Inode> inode = files.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
+                if (inode.isPresent()) {
+                    files.orElseThrow().accept(joined(path, name), inode.get());
+                    return;
+                }
                 inner = directory.below(name);
             } catch (KernelException refused) {
                 refused.unless(KernelException.ENOENT);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,27 +74,42 @@ record SettledTrees(Map<String, Sums> byPath) {
     }
 
     static SettledTrees of(Tree tree, Reading reading) throws IOException {
+        return of(tree, reading, false);
+    }
+
+    private static SettledTrees of(Tree tree, Reading reading, boolean isOnlyForVersions) throws IOException {
         Map<String, Sums> found = new HashMap<>();
         Deque<Open> open = new ArrayDeque<>();
-        tree.walk((path, file) -> {
-            while (!open.isEmpty() && !open.getFirst().contains(path)) {
-                leave(open, found);
-            }
-            // A file's other names may be outside the directory.
-            Optional<Sum> own =
-                    !file.facts().isDirectory() && file.inode().links() > 1 ? Optional.empty() : reading.of(path, file);
-            if (!open.isEmpty()) {
-                open.getFirst().isSettled &= own.isPresent();
-                open.getFirst().add(own.orElse(Sum.ZERO), version(file), 1);
-            }
-            if (file.facts().isDirectory()) {
-                open.push(new Open(path, version(file), own.isPresent()));
-            }
-        });
+        BiConsumer<byte[], FileHandle.Inode> files =
+                (path, inode) -> add(path, inode, Optional.of(Sum.ZERO).filter(_ -> inode.links() == 1), open, found);
+        tree.walk(
+                (path, file) -> {
+                    // A file's other names may be outside the directory.
+                    Optional<Sum> own =
+                            !file.facts().isDirectory() && file.inode().links() > 1
+                                    ? Optional.empty()
+                                    : reading.of(path, file);
+                    add(path, file.inode(), own, open, found);
+                    if (file.facts().isDirectory()) {
+                        open.push(new Open(path, version(file.inode()), own.isPresent()));
+                    }
+                },
+                Optional.of(files).filter(_ -> isOnlyForVersions));
         while (!open.isEmpty()) {
             leave(open, found);
         }
         return new SettledTrees(found);
+    }
+
+    private static void add(
+            byte[] path, FileHandle.Inode inode, Optional<Sum> content, Deque<Open> open, Map<String, Sums> found) {
+        while (!open.isEmpty() && !open.getFirst().contains(path)) {
+            leave(open, found);
+        }
+        if (!open.isEmpty()) {
+            open.getFirst().isSettled &= content.isPresent();
+            open.getFirst().add(content.orElse(Sum.ZERO), version(inode), 1);
+        }
     }
 
     private static void leave(Deque<Open> open, Map<String, Sums> found) {
@@ -113,9 +129,8 @@ record SettledTrees(Map<String, Sums> byPath) {
         }
     }
 
-    private static Sum version(FileHandle file) {
-        long low = new SplittableRandom(file.inode().number()).nextLong()
-                ^ file.inode().changedNanos();
+    private static Sum version(FileHandle.Inode inode) {
+        long low = new SplittableRandom(inode.number()).nextLong() ^ inode.changedNanos();
         var mixed = new SplittableRandom(low);
         return new Sum(mixed.nextLong(), mixed.nextLong());
     }
@@ -125,7 +140,7 @@ record SettledTrees(Map<String, Sums> byPath) {
         if (byPath.isEmpty()) {
             return this;
         }
-        Map<String, Sums> now = of(tree, (_, _) -> Optional.of(Sum.ZERO)).byPath();
+        Map<String, Sums> now = of(tree, (_, _) -> Optional.of(Sum.ZERO), true).byPath();
         Map<String, Sums> still = new HashMap<>(byPath);
         still.entrySet()
                 .removeIf(each -> Optional.ofNullable(now.get(each.getKey()))

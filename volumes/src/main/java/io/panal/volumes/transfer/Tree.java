@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
 ///
@@ -41,27 +42,38 @@ record Tree(Path top, Set<String> skipped) {
     /// @return the bytes that the files take on the disk
     /// @throws CopyRefusedException if the tree contains what no copy would keep
     long walk(Visitor visitor) throws IOException {
+        return walk(visitor, Optional.empty());
+    }
+
+    /// @param files as in [FileTrees#walk]; what it gets is neither checked nor counted
+    long walk(Visitor visitor, Optional<BiConsumer<byte[], FileHandle.Inode>> files) throws IOException {
         long[] device = {0};
         long[] bytes = {0};
-        FileTrees.walk(top.toString().getBytes(UTF_8), (path, file) -> {
-            Blocks.checkInterrupt();
-            device[0] = path.length == 0 ? file.inode().device() : device[0];
-            if (file.facts().isDirectory() && file.inode().device() != device[0]) {
-                throw new CopyRefusedException(
-                        "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
-                                .formatted(Wire.printable(path)));
-            }
-            if (path.length > Entry.LONGEST_PATH || (path.length > DEEPEST && depth(path) >= DEEPEST)) {
-                throw new CopyRefusedException(
-                        "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
-                                .formatted(DEEPEST, Entry.LONGEST_PATH, Wire.printable(path)));
-            }
-            int names =
-                    file.facts().isDirectory() ? 1 : Math.max(1, file.inode().links());
-            bytes[0] += file.inode().allocatedBytes() / names;
-            visitor.visit(path, file);
-            return skipped.isEmpty() || !file.facts().isDirectory() || !skipped.contains(new String(path, ISO_8859_1));
-        });
+        FileTrees.walk(
+                top.toString().getBytes(UTF_8),
+                (path, file) -> {
+                    Blocks.checkInterrupt();
+                    device[0] = path.length == 0 ? file.inode().device() : device[0];
+                    if (file.facts().isDirectory() && file.inode().device() != device[0]) {
+                        throw new CopyRefusedException(
+                                "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
+                                        .formatted(Wire.printable(path)));
+                    }
+                    if (path.length > Entry.LONGEST_PATH || (path.length > DEEPEST && depth(path) >= DEEPEST)) {
+                        throw new CopyRefusedException(
+                                "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
+                                        .formatted(DEEPEST, Entry.LONGEST_PATH, Wire.printable(path)));
+                    }
+                    int names = file.facts().isDirectory()
+                            ? 1
+                            : Math.max(1, file.inode().links());
+                    bytes[0] += file.inode().allocatedBytes() / names;
+                    visitor.visit(path, file);
+                    return skipped.isEmpty()
+                            || !file.facts().isDirectory()
+                            || !skipped.contains(new String(path, ISO_8859_1));
+                },
+                files);
         return bytes[0];
     }
 
