@@ -188,6 +188,7 @@ touch -d "@$moment" "$home/glibc" "$home"
     usr/share/doc/panal usr/share/man/man1/* usr/share/bash-completion/completions/*) >"$work/$name.tar"
 gzip -6 -n "$work/$name.tar"
 mv "$work/$name.tar.gz" "$work/$name.deb" "$output/"
+"$tree/setup/client.sh" "$built" "$output/panal-client_$version.tar.gz"
 
 say "it needs $libraries"
 if dpkg --compare-versions "$glibc" gt 2.36; then

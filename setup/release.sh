@@ -47,6 +47,6 @@ rm -f "$output/SHA256SUMS"
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release --arch "$other" "$@" >/dev/null
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release >/dev/null
 cd "$output"
-sums=$(sha256sum "panal_${version}_amd64.deb" "panal_${version}_amd64.tar.gz" "panal_${version}_arm64.deb" "panal_${version}_arm64.tar.gz")
+sums=$(sha256sum "panal_${version}_amd64.deb" "panal_${version}_amd64.tar.gz" "panal_${version}_arm64.deb" "panal_${version}_arm64.tar.gz" "panal-client_$version.tar.gz")
 echo "$sums" | tee SHA256SUMS
 echo "panal release: $version is in $PWD" >&2

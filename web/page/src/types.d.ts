@@ -132,6 +132,8 @@ interface ClusterService {
     updateMessage: string;
     updatedAt: string;
     canRollBack: boolean;
+    /** Only in a swarm that has users. */
+    updatedBy?: string;
     condition: Condition;
     failures: Failures | null;
     /** Of a job's present run. */

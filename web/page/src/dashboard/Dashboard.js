@@ -10,6 +10,7 @@ import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
 import { attempt } from '../parts/toasts.js';
+import { EVERYTHING, NOTHING, rightsOf } from '../rights.js';
 import { path } from '../route.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
@@ -23,7 +24,8 @@ import { SECTIONS } from './sections.js';
  * @property {string} scope where its calls begin: `/api/cluster` or `/api/sessions/KEY`
  * @property {import('../live.js').Live} live
  * @property {Picture} picture the newest
- * @property {{ change: boolean }} rights
+ * @property {import('../rights.js').Rights} rights
+ * @property {boolean} isLimited the dashboard's key is not an administrator's
  * @property {(section: string, ...names: string[]) => string} link the address of a page: `link('services', 'web', 'logs')`
  */
 
@@ -43,6 +45,7 @@ const Stale = ({ live }) => html`<p class="stale-notice notice warn">${useFreshn
 export function Dashboard({ base, scope, back }) {
     const live = useMemo(() => openLive(scope), [scope]);
     const about = useSignal(/** @type {{ name: string, readOnly?: boolean } | null} */ (null));
+    const granted = useSignal(back ? EVERYTHING : null);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
     const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decoded);
     useEffect(() => live.close, [live]);
@@ -50,6 +53,10 @@ export function Dashboard({ base, scope, back }) {
         // The header says why, if the connection fails.
         if (live.connected.value) attempt(() => ask('GET', scope)).then((answer) => (about.value = answer ?? about.value));
     }, [live.connected.value]);
+    useEffect(() => {
+        // A change of rights ends the stream of events, so they are read whenever the picture is fresh again. Until then, nothing is offered.
+        if (!back && live.connected.value) ask('GET', scope + '/rights').then((answer) => (granted.value = answer), () => (granted.value ??= NOTHING));
+    }, [live.connected.value, live.freshness.value.state]);
     useEffect(() => {
         main.current?.scrollTo(0, 0);
         // On a phone the menu is wider than the screen.
@@ -63,7 +70,7 @@ export function Dashboard({ base, scope, back }) {
     const link = (...parts) => [base, ...parts.filter(Boolean).map(encodeURIComponent)].join('/');
     const picture = live.picture.value;
     const isStale = picture !== null && picture.nodes.size > 0 && live.freshness.value.state === 'stale' && !live.ended.value;
-    const rights = { change: about.value !== null && !about.value.readOnly };
+    const rights = rightsOf((about.value && !about.value.readOnly && granted.value) || NOTHING);
     const sections = SECTIONS.filter((section) => rights.change || !section.needsRights);
     const section = sections.find((each) => each.key === key);
     const Shown = name ? section?.One : section?.All;
@@ -71,9 +78,9 @@ export function Dashboard({ base, scope, back }) {
 
     function content() {
         if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
-        if (!picture || !about.value) return html`<${Loading} />`;
+        if (!picture || !about.value || (!granted.value && !isStale)) return html`<${Loading} />`;
         if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} />`;
-        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, rights, link }} name=${name} tab=${tab ?? ''} />`;
+        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
     }
 
     return html`<div class="dashboard" data-freshness=${live.freshness.value.state}>
@@ -81,6 +88,7 @@ export function Dashboard({ base, scope, back }) {
             <a class="top-home" href=${back ?? base} aria-label=${say(back ? 'dashboard.back' : 'dashboard.section.overview')}><${Cell} /></a>
             <b class="top-name">Panal</b>
             <code class="soft clip grow">${about.value?.name}</code>
+            ${granted.value?.user && !granted.value.admin && html`<span class="mark">${granted.value.user}</span>`}
             ${about.value?.readOnly && html`<span class="mark read-only">${say('picture.readOnly')}</span>`}
             ${!live.connected.value && !picture && html`<span class="mark warn" role="status">${say('parts.unreachable')}</span>`}
             <${Freshness} live=${live} />

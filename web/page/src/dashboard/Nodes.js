@@ -66,7 +66,7 @@ export function NodePage({ cluster, name }) {
         ['ID', html`<code>${node.id}</code>`],
         [say('picture.labels'), labelsOf(node).length > 0 && html`<span class="several">${labelsOf(node).map((label) => html`<code>${label}</code>`)}</span>`],
     ];
-    return html`<${Page} title=${node.name} above=${above} mark=${html`<${NodeMark} node=${node} />`} actions=${rights.change && html`<${Actions} items=${ofNode(scope, node)} first=${0} />`}>
+    return html`<${Page} title=${node.name} above=${above} mark=${html`<${NodeMark} node=${node} />`} actions=${rights.admin && html`<${Actions} items=${ofNode(scope, node)} first=${0} />`}>
         ${isMissed(node) && html`<p class="notice bad">${say('dashboard.nodeMissed', { address: node.address })}</p>`}
         <${Facts} of=${facts} />
         <${Usage} cluster=${cluster} of=${{ kind: 'node', id: node.id }} />

@@ -36,13 +36,14 @@ function Summary({ cluster, service }) {
         [say('dashboard.mode'), say('dashboard.mode.' + service.mode)],
         [say(isJob ? 'dashboard.completed' : 'picture.running'), tasksOf(service)],
         [say('dashboard.changed'), html`<${Ago} at=${service.updatedAt} />`],
+        [say('dashboard.changedBy'), service.updatedBy],
         [say('picture.update'), service.update && say('picture.update.' + service.update)],
         [say('picture.ports'), portsOf(service)],
         [say('dashboard.section.routes'), routes],
         [say('picture.networks'), service.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')],
         [say('dashboard.section.volumes'), several('volumes', service.volumes, true)],
-        [say('dashboard.section.secrets'), several('secrets', service.secrets, rights.change)],
-        [say('dashboard.section.configs'), several('configs', service.configs, rights.change)],
+        [say('dashboard.section.secrets'), several('secrets', service.secrets, rights.deploys(service.stack))],
+        [say('dashboard.section.configs'), several('configs', service.configs, rights.deploys(service.stack))],
     ];
     return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
         <${Facts} of=${facts} />
@@ -91,13 +92,13 @@ export function ServicePage({ cluster, name, tab }) {
     /** @type {[string, string][]} */
     const above = service?.stack ? [[say('dashboard.section.stacks'), link('stacks')], [service.stack, link('stacks', service.stack)]] : [[say('dashboard.section.services'), link('services')]];
     if (!service) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noService', { name })} /><//>`;
-    const shown = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.change && { spec: Spec }) }));
+    const shown = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.deploys(service.stack) && { spec: Spec }) }));
     const Shown = shown.get(tab);
     return html`<${Page}
         title=${service.name}
         above=${above}
         mark=${html`<${ServiceMark} service=${service} />`}
-        actions=${rights.change && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
+        actions=${rights.deploys(service.stack) && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
         tabs=${[...shown.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
         fills=${tab === 'logs'}
     >

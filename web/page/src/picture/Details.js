@@ -57,7 +57,7 @@ const nodeFacts = (node) => ({
 
 /**
  * @param {{
- *   scope: string, view: import('./view.js').View, rights: { change: boolean }, onOpen: (what: Opened) => void,
+ *   scope: string, view: import('./view.js').View, rights: import('../rights.js').Rights, onOpen: (what: Opened) => void,
  *   link: (section: string, name: string) => string,
  * }} given
  */
@@ -71,7 +71,7 @@ export function Details({ scope, view, rights, link, onOpen }) {
     const service = picture.services.get(task ? task.service : id);
     const name = task ? nameOf(picture, task) : (node ?? service)?.name;
     const isPast = view.time.value !== null;
-    const mayChange = rights.change && !isPast;
+    const mayChange = rights.deploys(service?.stack) && !isPast;
     const items = node ? ofNode(scope, node) : service ? ofService(scope, service) : [];
     /** @param {Opened['kind']} what @param {string} name */
     const open = (what, name) => onOpen({ kind: what, of: { kind: task ? 'task' : 'service', id, name } });

@@ -44,7 +44,7 @@ function Quorum({ picture, isSure }) {
     return html`<span class=${'mark ' + kind} title=${text}>${say('picture.managers', { there, managers })}<span class="unseen">. ${text}</span></span>`;
 }
 
-/** @param {{ scope: string, live: import('../live.js').Live, rights: { change: boolean }, link: (section: string, name: string) => string }} given */
+/** @param {{ scope: string, live: import('../live.js').Live, rights: import('../rights.js').Rights, link: (section: string, name: string) => string }} given */
 export function Picture({ scope, live, rights, link }) {
     const view = useMemo(() => openView(live), [live]);
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));

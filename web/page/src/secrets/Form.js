@@ -36,7 +36,7 @@ function Consequences({ kind, stored, store: { all, services } }) {
 /** @param {Given & { former?: Former }} given `former`: what is rotated */
 export function Form({ cluster, kind, former }) {
     const first = textOf(decoded(former?.stored.Spec.Data)) ?? '';
-    const name = useSignal('');
+    const name = useSignal(cluster.rights.prefix);
     const text = useSignal(first);
     const file = useSignal(/** @type {File | null} */ (null));
     const isBusy = useSignal(false);
@@ -52,7 +52,8 @@ export function Form({ cluster, kind, former }) {
         // A text area forgets the form of line ends.
         const content = file.value ?? new Blob([first.includes('\r\n') ? text.value.replace(/\r?\n/g, '\r\n') : text.value]);
         if (!content.size || content.size >= LIMITS[kind]) throw new Error(say('secrets.wrongSize', { size: size(content.size), limit: size(LIMITS[kind]) }));
-        const spec = former ? nextVersion(former.stored, former.store.all) : { Name: name.value };
+        const stack = cluster.rights.stackOf(name.value);
+        const spec = former ? nextVersion(former.stored, former.store.all) : { Name: name.value, ...(stack && { Labels: { 'com.docker.stack.namespace': stack } }) };
         const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: encoded(new Uint8Array(await content.arrayBuffer())) });
         if (former) await handOut(cluster.scope, kind, { ID, CreatedAt: '', Spec: spec }, former.store);
         made.value = spec.Name;

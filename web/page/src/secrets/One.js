@@ -77,7 +77,7 @@ function Known({ cluster, kind, name, tab }) {
         title=${isRotating ? say('secrets.newVersion') : name}
         above=${[[say('dashboard.section.' + kind), cluster.link(kind)], ...(isRotating ? [[name, cluster.link(kind, name)]] : [])]}
         mark=${!isRotating && stored && stored !== versions[0] && html`<span class="mark">${say('secrets.earlier')}</span>`}
-        actions=${stored && !isRotating && html`<${StoredActions} cluster=${cluster} kind=${kind} stored=${stored} store=${answer.value} />`}
+        actions=${stored && !isRotating && cluster.rights.deploys(stackOf(stored)) && html`<${StoredActions} cluster=${cluster} kind=${kind} stored=${stored} store=${answer.value} />`}
     >
         <${Answered} answer=${answer}>${content}<//>
     <//>`;

@@ -8,6 +8,7 @@ import { openLive } from '../live.js';
 import { html } from '../parts/html.js';
 import { Split } from '../parts/Split.js';
 import { Picture } from '../picture/Picture.js';
+import { EVERYTHING, rightsOf } from '../rights.js';
 import { say } from '../words.js';
 import { openDesk } from './desk.js';
 import { Ended } from './Ended.js';
@@ -57,7 +58,7 @@ export function SessionPage({ sessionKey }) {
             ${isShown('machines') && html`<${Machines} session=${session} live=${live} desk=${desk}>${split('machines', 'start')}<//>`}
             ${isShown('map') &&
             html`<section class="map" aria-label=${say('session.map')}>
-                <${Picture} scope=${live.scope} live=${live} rights=${{ change: true }} link=${link} />
+                <${Picture} scope=${live.scope} live=${live} rights=${rightsOf(EVERYTHING)} link=${link} />
                 ${split('map', 'start')}
             </section>`}
             <${Panes} session=${session} desk=${desk} isShown=${isShown('panes')} />

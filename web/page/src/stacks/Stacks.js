@@ -80,7 +80,7 @@ export function Stacks({ cluster }) {
 
 /** @param {{ cluster: Cluster, stack: Stack }} given */
 function Summary({ cluster, stack: { name, services } }) {
-    const { value: progress } = useAnswer(cluster.rights.change ? `${cluster.scope}/stacks/${encodeURIComponent(name)}/deployment` : null, [], 1000);
+    const { value: progress } = useAnswer(cluster.rights.deploys(name) ? `${cluster.scope}/stacks/${encodeURIComponent(name)}/deployment` : null, [], 1000);
     const isDeployed = progress && progress.state !== 'none';
     const troubled = services.filter(isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
     return html`${isDeployed && html`<${Deployment} progress=${progress} isWellNow=${services.length > 0 && !troubled.length} />`}
@@ -111,13 +111,13 @@ export function StackPage({ cluster, name, tab }) {
         return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}<//>`;
     }
     const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
-    const shown = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.change && { file: StackFile }) }));
+    const shown = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.deploys(name) && { file: StackFile }) }));
     const Shown = shown.get(tab);
     return html`<${Page}
         title=${name}
         above=${above}
         mark=${stack.services.length > 0 && html`<${StackMark} stack=${stack} />`}
-        actions=${rights.change && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
+        actions=${rights.deploys(name) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
         tabs=${[...shown.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
         fills=${tab !== ''}
     >

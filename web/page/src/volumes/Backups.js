@@ -34,7 +34,7 @@ function Snapshots({ cluster, volume }) {
         { label: say('volumes.method'), isMinor: true, value: (each) => each.Method, cell: (each) => html`<code>${each.Method}</code>` },
         { label: say('volumes.size'), isNumber: true, value: (each) => each.SizeBytes ?? 0, cell: (each) => (each.SizeBytes === undefined ? '–' : size(each.SizeBytes)) },
     ];
-    if (cluster.rights.change && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (each) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(each)} />` });
+    if (cluster.rights.admin && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (each) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(each)} />` });
     /** @param {{ Snapshots: Snapshot[] }} found */
     const table = ({ Snapshots: all }) => html`
         <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ each) => each.ID} empty=${say('volumes.noSnapshots')} />
@@ -63,5 +63,5 @@ export function Backups({ cluster, volume }) {
             ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.text)}</p>`}
             <${Facts} of=${facts} />
         <//>
-        ${repository && lastGood && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
+        ${repository && lastGood && !cluster.isLimited && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
 }

@@ -71,7 +71,7 @@ export function VolumePage({ cluster, name }) {
         title=${name}
         above=${[[say('dashboard.section.volumes'), cluster.link('volumes')]]}
         mark=${volume && html`<${VolumeMark} volume=${volume} />`}
-        actions=${volume && cluster.rights.change && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${answer.again} />`}
+        actions=${volume && cluster.rights.deploys(cluster.rights.stackOf(name)) && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${answer.again} />`}
     >
         ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;

@@ -33,6 +33,7 @@ public final class Cli {
 
     private static final String OPTIONS = """
                 --config string      Location of client config files (default "~/.docker")
+            -c, --context string     Name of the context to use (overrides DOCKER_HOST, DOCKER_CONTEXT and "docker context use")
             -D, --debug              Show where an internal error came from
             -H, --host list          Daemon socket to connect to
                 --tls                Use TLS; implied by --tlsverify
@@ -74,6 +75,11 @@ public final class Cli {
                         List.of(more, Commands.NAMES.getFirst(), Commands.NAMES.getLast()));
         this.commandLine = new CommandLine(ROOT, sections, commands);
         commands.completeWith(commandLine);
+    }
+
+    /// The client alone, without the commands that need Linux or root.
+    public static void main(String[] words) {
+        System.exit(new Cli(List.of()).run(words));
     }
 
     /// Runs one command line with the process's own streams and environment.

@@ -16,6 +16,8 @@ import io.panal.cli.swarm.SwarmCommands;
 import io.panal.cli.system.InfoCommand;
 import io.panal.cli.system.ShellCompletion;
 import io.panal.cli.system.VersionCommand;
+import io.panal.cli.user.AuditCommand;
+import io.panal.cli.user.UserCommands;
 import io.panal.cli.volume.VolumeCommands;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("alert", "config", "node", "route", "secret", "service", "stack", "swarm", "volume"),
+            List.of("alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user", "volume"),
             List.of(
+                    "audit",
                     "completion",
                     "container",
                     "doctor",
@@ -45,7 +48,8 @@ final class Commands implements Subcommand.Lookup {
                     "rmi",
                     "start",
                     "stop",
-                    "version"));
+                    "version",
+                    "whoami"));
 
     private final List<Subcommand> outside;
     private @Nullable CommandLine commandLine;
@@ -65,6 +69,9 @@ final class Commands implements Subcommand.Lookup {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).answer();
             case "alert" -> AlertCommands.group();
+            case "user" -> UserCommands.group();
+            case "whoami" -> UserCommands.whoami();
+            case "audit" -> AuditCommand.command();
             case "node" -> NodeCommands.group();
             case "route" -> RouteCommands.group();
             case "stack" -> StackCommands.group();

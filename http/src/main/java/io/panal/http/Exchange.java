@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.panal.core.api.Query;
 import java.io.IOException;
@@ -25,11 +27,14 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /// One request and its response, for one virtual thread.
@@ -55,6 +60,7 @@ public final class Exchange {
     private volatile boolean reusable;
     private volatile boolean outlastsInput;
     private volatile @Nullable OutboundBytes output;
+    private volatile IntConsumer onAnswer = _ -> {};
     private volatile Runnable onLeaving = () -> {};
 
     Exchange(Channel channel, Connection connection, HttpRequest request, InboundBytes body, ClientLimits limits) {
@@ -126,6 +132,41 @@ public final class Exchange {
     /// The client's address; empty on the unix socket.
     public Optional<InetSocketAddress> peer() {
         return channel.remoteAddress() instanceof InetSocketAddress internet ? Optional.of(internet) : Optional.empty();
+    }
+
+    /// The certificate whose key the client has proved to have.
+    public Optional<X509Certificate> certificate() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return tls == null
+                    ? Optional.empty()
+                    : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// The user id of the process at the other end of the unix socket; empty if it has left.
+    public Optional<Integer> account() {
+        try {
+            return channel instanceof EpollDomainSocketChannel unix
+                    ? Optional.of(unix.peerCredentials().uid())
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// @param listener gets the status before the client does
+    public void whenAnswered(IntConsumer listener) {
+        onAnswer = listener;
+    }
+
+    /// Ends the connection, from any thread.
+    public void disconnect() {
+        Optional.ofNullable(channel.pipeline().firstContext()).ifPresent(first -> {
+            var _ = first.close();
+        });
     }
 
     /// The request's body. Reading waits for the client, and throws [ClientGoneException] if it disconnects before
@@ -311,6 +352,7 @@ public final class Exchange {
     }
 
     private <T extends HttpResponse> T head(T head) {
+        onAnswer.accept(head.status().code());
         connection.fixedHeaders().forEach((name, value) -> head.headers().set(name, value));
         headers.forEach((name, value) -> head.headers().set(name, value));
         return head;

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.panal.kernel.crypto.TlsContexts;
 import io.panal.kernel.system.SystemdSockets;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Listens on any number of sockets for one handler.
 ///
@@ -60,6 +62,7 @@ public final class HttpServer implements Closeable {
     private final List<EventLoopGroup> loops = new CopyOnWriteArrayList<>();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Path> sockets = new CopyOnWriteArrayList<>();
+    private volatile Optional<SslContext> renewable = Optional.empty();
 
     /// @param fixedHeaders headers of every response
     public HttpServer(Handler handler, ClientLimits limits, Map<String, String> fixedHeaders) {
@@ -115,6 +118,23 @@ public final class HttpServer implements Closeable {
         return listen(address, Optional.of(Tls.context(key, certificate)));
     }
 
+    /// Listens on TCP with TLS for a handler that judges [Exchange#certificate] itself. A second call only
+    /// replaces the server's certificate.
+    public void listenForAnyKey(InetSocketAddress address, TlsContexts.CertifiedKey own) throws IOException {
+        boolean isFirst = renewable.isEmpty();
+        renewable = Optional.of(Tls.contextForAnyKey(own));
+        if (isFirst) {
+            ClientLimits affordable = limits.affordable();
+            var _ = bind(
+                    EpollServerSocketChannel.class,
+                    address,
+                    new Listener(
+                            affordable,
+                            Optional.of(() -> renewable.orElseThrow()),
+                            new ConnectionLimits(affordable.connections())));
+        }
+    }
+
     private InetSocketAddress listen(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
         var listener = new Listener(limits.affordable(), tls);
         return (InetSocketAddress) bind(EpollServerSocketChannel.class, address, listener);
@@ -137,9 +157,9 @@ public final class HttpServer implements Closeable {
         open.add(bound(registered, "socket " + socket.descriptor()));
     }
 
-    private record Listener(ClientLimits limits, Optional<SslContext> tls, ConnectionLimits connections) {
+    private record Listener(ClientLimits limits, Optional<Supplier<SslContext>> tls, ConnectionLimits connections) {
         Listener(ClientLimits limits, Optional<SslContext> tls) {
-            this(limits, tls, new ConnectionLimits(limits.connections()));
+            this(limits, tls.map(context -> () -> context), new ConnectionLimits(limits.connections()));
         }
     }
 
@@ -201,7 +221,7 @@ public final class HttpServer implements Closeable {
             // Only probes find a client that has left a silent stream.
             tcp.config().setKeepAlive(true).setTcpKeepIdle(PROBE_SECONDS).setTcpKeepIntvl(PROBE_SECONDS);
         }
-        listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context)));
+        listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context.get())));
         ConnectionLimits.Entry entry =
                 listener.connections().register(channel, listener.tls().isPresent());
         var connection = new Connection(this::start, listener.limits(), fixedHeaders, entry);

@@ -50,4 +50,9 @@ record Route(String method, List<String> segments, Endpoint endpoint) {
         }
         return at == path.size() ? Optional.of(names) : Optional.empty();
     }
+
+    @Override
+    public String toString() {
+        return method + " /" + String.join("/", segments);
+    }
 }

@@ -30,8 +30,23 @@ public final class Router implements Handler {
         return this;
     }
 
+    /// Stands between a route and its endpoint.
+    public interface Interceptor {
+        /// @param route as in [#routes]; empty if none matches
+        void pass(String route, Call call, Endpoint endpoint) throws IOException;
+    }
+
+    /// Each is a method, a space, and a pattern.
+    public List<String> routes() {
+        return routes.stream().map(Route::toString).toList();
+    }
+
     @Override
     public void handle(Exchange exchange) throws IOException {
+        handle(exchange, (_, call, endpoint) -> endpoint.answer(call));
+    }
+
+    public void handle(Exchange exchange, Interceptor interceptor) throws IOException {
         if (exchange.method().equals("OPTIONS")) {
             exchange.respondEmpty(200);
             return;
@@ -46,11 +61,12 @@ public final class Router implements Handler {
             Optional<Map<String, String>> names =
                     route.method().equals(exchange.method()) ? route.match(path) : Optional.empty();
             if (names.isPresent()) {
-                route.endpoint().answer(new Call(exchange, version, decoded, names.orElseThrow()));
+                interceptor.pass(
+                        route.toString(), new Call(exchange, version, decoded, names.orElseThrow()), route.endpoint());
                 return;
             }
         }
-        otherwise.answer(new Call(exchange, version, decoded, Map.of()));
+        interceptor.pass("", new Call(exchange, version, decoded, Map.of()), otherwise);
     }
 
     private static void refuseUnspoken(ApiVersion version) throws HttpRefusal {

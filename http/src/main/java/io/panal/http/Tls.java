@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
 
 /// The files for a TLS socket, as in docker's `--tlscacert`, `--tlscert` and `--tlskey`.
 ///
@@ -36,14 +37,25 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
         return context(TlsContexts.keys(List.of(certificate), key), List.of());
     }
 
+    /// Takes any client's certificate, or none. It names no issuers, because the docker client would withhold its
+    /// own.
+    static SslContext contextForAnyKey(TlsContexts.CertifiedKey own) throws IOException {
+        return context(TlsContexts.keys(List.of(own)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
+    }
+
     private static SslContext context(KeyManager keys, List<X509Certificate> authorities) {
+        return context(
+                keys, TlsContexts.trusting(authorities), authorities.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE);
+    }
+
+    private static SslContext context(KeyManager keys, TrustManager trust, ClientAuth clients) {
         return new JdkSslContext(
-                TlsContexts.of(Optional.of(keys), TlsContexts.trusting(authorities)),
+                TlsContexts.of(Optional.of(keys), trust),
                 false,
                 null,
                 IdentityCipherSuiteFilter.INSTANCE,
                 null,
-                authorities.isEmpty() ? ClientAuth.NONE : ClientAuth.REQUIRE,
+                clients,
                 new String[] {"TLSv1.3", "TLSv1.2"},
                 false);
     }

@@ -312,6 +312,7 @@ public final class Daemon {
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));
                     HttpServer server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers(VERSION))) {
                 registries.use(registry);
+                health.watch(engine::conditions, engine.users()::stateChanged);
                 tasks.listenUnix(tasksSocket());
                 Listeners.open(server, options.sockets());
                 if (options.sockets().metrics().isPresent()) {

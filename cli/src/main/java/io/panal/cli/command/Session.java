@@ -1,6 +1,7 @@
 package io.panal.cli.command;
 
 import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.DockerContexts;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.EngineTransport;
 import io.panal.client.engine.HttpConnection;
@@ -128,7 +129,10 @@ public final class Session implements ClientSession, AutoCloseable {
     public ParallelRequests requests() throws CommandFailure {
         ParallelRequests current = requests;
         if (current == null) {
-            current = new ParallelRequests(engine(), surroundings.connections());
+            // Each connection through ssh is a login of its own.
+            current = new ParallelRequests(
+                    engine(),
+                    endpoint().place() instanceof DaemonAddress.Place.Program ? 1 : surroundings.connections());
             requests = current;
         }
         return current;
@@ -149,12 +153,41 @@ public final class Session implements ClientSession, AutoCloseable {
         surroundings.pause().last(duration);
     }
 
+    /// The context that the docker client would use: `--context`; none with `-H` or `DOCKER_HOST`;
+    /// `DOCKER_CONTEXT`; that of `docker context use`.
+    public String context() throws CommandFailure {
+        if (options.has("context") && !options.text("context").isEmpty()) {
+            if (options.has("host")) {
+                throw CommandFailure.because("conflicting options: cannot specify both --host and --context");
+            }
+            return options.text("context");
+        }
+        if (options.has("host") || !variable("DOCKER_HOST").isEmpty()) {
+            return DockerContexts.DEFAULT;
+        }
+        try {
+            return variable("DOCKER_CONTEXT").isEmpty()
+                    ? new DockerContexts(configuration()).current()
+                    : variable("DOCKER_CONTEXT");
+        } catch (IOException unread) {
+            throw CommandFailure.because(String.valueOf(unread.getMessage()));
+        }
+    }
+
     /// The address of the daemon.
     public DaemonAddress endpoint() throws CommandFailure {
         List<String> hosts = options.all("host");
         if (hosts.size() > 1) {
             throw CommandFailure.because(
                     "Failed to initialize: unable to resolve docker endpoint: specify only one -H");
+        }
+        String context = context();
+        if (!context.equals(DockerContexts.DEFAULT)) {
+            try {
+                return new DockerContexts(configuration()).address(context);
+            } catch (IOException unusable) {
+                throw CommandFailure.because(String.valueOf(unusable.getMessage()));
+            }
         }
         String host = hosts.isEmpty() ? variable("DOCKER_HOST") : hosts.getFirst();
         return endpoint(host.isEmpty() ? usualHost() : host, options);
@@ -219,7 +252,9 @@ public final class Session implements ClientSession, AutoCloseable {
             return Path.of(options.text("config"));
         }
         String path = variable("DOCKER_CONFIG");
-        return path.isEmpty() ? Path.of(variable("HOME"), ".docker") : Path.of(path);
+        return path.isEmpty()
+                ? Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")), ".docker")
+                : Path.of(path);
     }
 
     @Override

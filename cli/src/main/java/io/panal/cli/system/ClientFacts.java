@@ -1,7 +1,9 @@
 package io.panal.cli.system;
 
+import io.panal.cli.command.Session;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.codec.Release;
 import io.panal.core.text.Architectures;
 
@@ -9,7 +11,7 @@ import io.panal.core.text.Architectures;
 final class ClientFacts {
     private ClientFacts() {}
 
-    static JsonObject of(String apiVersion) {
+    static JsonObject of(String apiVersion, Session session) throws CommandFailure {
         return JsonObject.empty()
                 .put("Version", Release.CURRENT)
                 .put("ApiVersion", apiVersion)
@@ -17,7 +19,7 @@ final class ClientFacts {
                 .put("JavaVersion", System.getProperty("java.version"))
                 .put("Os", "linux")
                 .put("Arch", architecture())
-                .put("Context", "default");
+                .put("Context", session.context());
     }
 
     /// The processor architecture in Go's naming.

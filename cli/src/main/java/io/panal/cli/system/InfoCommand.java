@@ -38,9 +38,11 @@ public final class InfoCommand implements Subcommand.Action {
         }
         String format = arguments.text("format");
         if (format.isEmpty()) {
-            session.out().print(text(info, unreachable));
+            session.out().print(text(info, ClientFacts.of("", session), unreachable));
         } else {
-            info.put("ClientInfo", ClientFacts.of("").put("Debug", false).put("Plugins", List.of()));
+            info.put(
+                    "ClientInfo",
+                    ClientFacts.of("", session).put("Debug", false).put("Plugins", List.of()));
             info.tree("ClientInfo").map().remove("ApiVersion");
             String template = format.equals("json") ? "{{json .}}" : format;
             session.out().print(FormatTemplates.parse(template).render(info.map()) + "\n");
@@ -59,9 +61,9 @@ public final class InfoCommand implements Subcommand.Action {
         }
     }
 
-    private static String text(JsonObject info, String unreachable) {
+    private static String text(JsonObject info, JsonObject client, String unreachable) {
         var lines = new Lines();
-        JsonObject client = ClientFacts.of("");
+
         lines.add("Client:");
         lines.add(" Version:    " + client.text("Version"));
         lines.add(" Context:    " + client.text("Context"));

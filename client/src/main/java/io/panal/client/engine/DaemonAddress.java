@@ -3,7 +3,12 @@ package io.panal.client.engine;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A daemon's address.
 ///
@@ -16,6 +21,9 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
         record Unix(Path path) implements Place {}
 
         record Tcp(String host, int port) implements Place {}
+
+        /// @param command speaks the Engine API on its standard streams
+        record Program(List<String> command) implements Place {}
 
         /// A socket that no path leads to safely.
         non-sealed interface Indirect extends Place {
@@ -39,12 +47,32 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
             case "unix" -> new DaemonAddress(text, new Place.Unix(Path.of(rest)), Optional.empty());
             case "tcp", "http", "https" ->
                 new DaemonAddress(scheme < 0 ? "tcp://" + text : text, tcp(text, rest, tls), tls);
-            case "ssh" ->
-                throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: ssh is not "
-                        + "supported; forward the socket (ssh -L /tmp/panal.sock:/run/panal/docker.sock HOST) "
-                        + "and use -H unix:///tmp/panal.sock");
+            case "ssh" -> new DaemonAddress(text, ssh(text, rest), Optional.empty());
             default -> throw invalid(text);
         };
+    }
+
+    /// The docker client's command (28.5), so that a key with a forced command serves both.
+    private static Place ssh(String text, String rest) throws UnreachableException {
+        Matcher parts = Pattern.compile(
+                        "(?:(\\w[\\w.@-]*)@)?(?:(\\w[\\w.-]*)|\\[([0-9a-fA-F:.]+)])(?::([0-9]+))?(?:/|(/[\\w./-]+))?")
+                .matcher(rest);
+        if (!parts.matches()) {
+            throw new UnreachableException("Failed to initialize: %s is no address such as ssh://USER@HOST:PORT"
+                    .formatted(text.replaceFirst(":[^/@]*@", ":***@")));
+        }
+        List<String> command = new ArrayList<>(List.of("ssh"));
+        Optional.ofNullable(parts.group(1)).ifPresent(user -> command.addAll(List.of("-l", user)));
+        Optional.ofNullable(parts.group(4)).ifPresent(port -> command.addAll(List.of("-p", port)));
+        command.addAll(List.of(
+                "-o",
+                "ConnectTimeout=30",
+                "-T",
+                "--",
+                Objects.requireNonNullElse(parts.group(2), parts.group(3)),
+                "docker " + (parts.group(5) == null ? "" : "--host=unix://" + parts.group(5) + " ")
+                        + "system dial-stdio"));
+        return new Place.Program(command);
     }
 
     private static UnreachableException invalid(String text) {

@@ -26,6 +26,12 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
 
     static Wire open(DaemonAddress endpoint) throws IOException {
         try {
+            if (endpoint.place() instanceof DaemonAddress.Place.Program program) {
+                Process ssh = new ProcessBuilder(program.command())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+                return new Wire(ssh.getInputStream(), ssh.getOutputStream(), ssh::destroyForcibly);
+            }
             if (endpoint.place() instanceof DaemonAddress.Place.Indirect indirect) {
                 return over(indirect.connect());
             }

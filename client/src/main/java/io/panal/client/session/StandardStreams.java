@@ -1,5 +1,6 @@
 package io.panal.client.session;
 
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// Whether the standard streams are connected to a terminal.
 public final class StandardStreams {
@@ -23,7 +25,11 @@ public final class StandardStreams {
                     Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)).toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
         } catch (IOException _) {
-            return false;
+            // Only Linux has /proc.
+            return !Files.exists(Path.of("/proc/self"))
+                    && Optional.ofNullable(System.console())
+                            .filter(Console::isTerminal)
+                            .isPresent();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.core.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -158,7 +159,16 @@ public record Assignment(
     public record Claim(String name, boolean isWritable) {}
 
     /// @param labels the service's labels, not its containers'
-    public record ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {}
+    /// @param isConfined see [io.panal.core.model.Deployment.Author]
+    public record ServiceIdentity(
+            Id<Service> id,
+            String name,
+            Map<String, String> labels,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isConfined) {
+        public ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {
+            this(id, name, labels, false);
+        }
+    }
 
     /// Whether it may end together with a few other tasks: the swarm always replaces it, it writes to no volume,
     /// and its service has another replica. That is the first, which a smaller count keeps.

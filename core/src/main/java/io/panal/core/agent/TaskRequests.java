@@ -64,6 +64,10 @@ public final class TaskRequests {
             mounts.add(mount(mount, template));
         }
         addRights(host, spec);
+        if (order.service().isConfined()
+                && spec.capabilityAdd().stream().noneMatch(name -> name.matches("(?i)(CAP_)?(NET_RAW|ALL)"))) {
+            host.withArrayProperty("CapDrop").add("CAP_NET_RAW");
+        }
         addNetwork(request, host, order);
         order.spec().resources().ifPresent(resources -> addLimits(host, resources));
         set(

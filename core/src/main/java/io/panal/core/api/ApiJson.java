@@ -3,6 +3,7 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
@@ -59,6 +60,7 @@ public final class ApiJson {
             endpoint.putObject("Spec");
         }
         node.set("Endpoint", endpoint);
+        service.deployment().flatMap(Deployment::author).ifPresent(author -> node.put("UpdatedBy", author.name()));
         service.updateStatus().ifPresent(status -> node.set("UpdateStatus", Codec.JSON.tree(status)));
         service.jobStatus().ifPresent(status -> {
             ObjectNode job = node.putObject("JobStatus");

@@ -1,7 +1,5 @@
 package io.panal.core.api;
 
-import java.util.List;
-
 /// A request of the Engine API.
 ///
 /// @param method in capital letters
@@ -17,10 +15,5 @@ public record ApiRequest(String method, String path, Query query, String body, S
     /// The same request with another body.
     public ApiRequest withBody(String other) {
         return new ApiRequest(method, path, query, other, registryAuth);
-    }
-
-    /// The parts of the path: `/services/web/update` has three.
-    List<String> segments() {
-        return List.of(path.substring(1).split("/", -1));
     }
 }

@@ -1,13 +1,27 @@
 package io.panal.core.api;
 
+import io.panal.core.access.Sight;
+import io.panal.core.model.Stored;
 import io.panal.core.store.View;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// A request, and everything else on which its response depends.
 ///
 /// @param keys creates keys and certificates
 /// @param freshName returns a new id: 25 characters of base 36
-record Ask(ApiRequest request, View view, Standing.Manager standing, Supplier<String> freshName, KeyMaker keys) {
+record Ask(
+        ApiRequest request,
+        View view,
+        Standing.Manager standing,
+        Supplier<String> freshName,
+        KeyMaker keys,
+        Optional<Sight> sight) {
+    /// Spares a long list the work for objects that the gate would drop.
+    boolean sees(Stored<?> object) {
+        return sight.isEmpty() || sight.get().sees(object);
+    }
+
     Query query() {
         return request.query();
     }

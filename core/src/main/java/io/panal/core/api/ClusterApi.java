@@ -1,15 +1,24 @@
 package io.panal.core.api;
 
+import io.panal.core.access.Operation;
+import io.panal.core.access.Sight;
+import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Answers requests about the cluster from its state, or converts them to commands for the leader.
 public final class ClusterApi {
-    private static final List<String> CLUSTER_ROOTS =
-            List.of("swarm", "nodes", "services", "tasks", "secrets", "configs");
-    private static final List<String> HOST_SWARM_CALLS = List.of("init", "join", "leave", "unlock");
+    private static final List<Operation> OWN = Stream.of(Operation.values())
+            .filter(own -> own.place() == Operation.Place.CLUSTER || own.place() == Operation.Place.BOTH)
+            .toList();
 
     private final Supplier<String> freshName;
     private final KeyMaker keys;
@@ -20,17 +29,6 @@ public final class ClusterApi {
         this.keys = keys;
     }
 
-    /// Whether only managers can answer the request. Other nodes must refuse it.
-    public static boolean isClusters(ApiRequest request) {
-        List<String> path = request.segments();
-        boolean hosts = path.size() == 2 && path.getFirst().equals("swarm") && HOST_SWARM_CALLS.contains(path.get(1));
-        return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts)
-                || OwnCalls.isOwn(path)
-                || PinnedVolumeCalls.isOwn(path)
-                || RebalanceCalls.isOwn(path)
-                || RouteCalls.isOwn(path);
-    }
-
     /// Whether the request asks for a new object, so that it cannot succeed without a commit.
     public static boolean isCreation(ApiRequest request) {
         return request.method().equals("POST") && request.path().endsWith("/create");
@@ -39,44 +37,110 @@ public final class ClusterApi {
     /// @param view the state, at least as new as everything that the client has seen
     /// @param standing this node's role in the swarm
     public ApiResult handle(ApiRequest request, View view, Standing standing) {
-        return switch (standing) {
-            case Standing.Manager manager -> answered(new Ask(request, view, manager, freshName, keys));
-            case Standing.Outside _, Standing.Worker _, Standing.Locked _, Standing.Unusable _ ->
-                isClusters(request)
-                        ? ApiResult.Answered.refused(503, standing.refusal().orElseThrow())
-                        : new ApiResult.NotMine();
-        };
+        return handle(request, view, standing, Optional.empty());
     }
 
-    private static ApiResult answered(Ask ask) {
-        List<String> path = ask.request().segments();
+    /// @param sight of a user who is no administrator
+    public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Sight> sight) {
+        String asked = request.method() + " " + request.path();
+        Optional<Operation> operation =
+                OWN.stream().filter(own -> own.match(asked).isPresent()).findFirst();
+        if (operation.isEmpty() || !(standing instanceof Standing.Manager manager)) {
+            return operation
+                            .filter(own -> own.place() == Operation.Place.CLUSTER)
+                            .isPresent()
+                    ? Answered.refused(503, standing.refusal().orElseThrow())
+                    : new ApiResult.NotMine();
+        }
         try {
-            return switch (path.getFirst()) {
-                case "swarm" -> SwarmCalls.handle(ask, path);
-                case "nodes" -> NodeCalls.handle(ask, path);
-                case "services" -> ServiceCalls.handle(ask, path);
-                case "tasks" -> TaskCalls.handle(ask, path);
-                case "secrets" -> SecretCalls.secrets(ask, path);
-                case "configs" -> SecretCalls.configs(ask, path);
-                case "networks" -> ClusterNetworkCalls.handle(ask, path);
-                case "panal" -> own(ask, path);
-                default -> ask.notMine();
-            };
+            return answered(
+                    operation.get(),
+                    operation.get().match(asked).orElseThrow(),
+                    new Ask(request, view, manager, freshName, keys, sight));
         } catch (ApiRefusal refusal) {
             return refusal.answer();
         } catch (Codec.Malformed malformed) {
-            return ApiResult.Answered.refused(400, String.valueOf(malformed.getMessage()));
+            return Answered.refused(400, String.valueOf(malformed.getMessage()));
         }
     }
 
-    /// The requests that Docker does not have.
-    private static ApiResult own(Ask ask, List<String> path) {
-        if (PinnedVolumeCalls.isOwn(path)) {
-            return PinnedVolumeCalls.handle(ask, path);
-        }
-        if (RouteCalls.isOwn(path)) {
-            return RouteCalls.handle(ask, path);
-        }
-        return RebalanceCalls.isOwn(path) ? RebalanceCalls.handle(ask, path) : OwnCalls.handle(ask, path);
+    private ApiResult answered(Operation operation, String name, Ask ask) {
+        View view = ask.view();
+        Query query = ask.query();
+        return switch (operation) {
+            case SWARM_INSPECT -> Answered.json(200, ApiJson.clusterWithTokens(SwarmCalls.cluster(ask)));
+            case SWARM_UNLOCK_KEY ->
+                Answered.json(
+                        200,
+                        ApiJson.pair(
+                                "UnlockKey", SwarmCalls.cluster(ask).unlockKey().orElse("")));
+            case SWARM_UPDATE -> SwarmCalls.update(ask);
+            case NODE_LIST -> NodeCalls.list(ask);
+            case NODE_INSPECT -> Answered.json(200, ApiJson.node(Lookup.node(view, name), ask.standing()));
+            case NODE_UPDATE -> NodeCalls.update(ask, name);
+            case NODE_REMOVE -> NodeCalls.remove(ask, name);
+            case REBALANCE_BEGIN -> withoutAnswer(new Command.RebalanceServices(RebalanceCalls.named(ask)));
+            case REBALANCE_PLAN -> RebalanceCalls.proposal(ask);
+            case REBALANCE_LIST -> RebalanceCalls.list(ask);
+            case USER_LIST -> UserCalls.list(ask);
+            case USER_CREATE -> UserCalls.create(ask, name);
+            case USER_INSPECT -> Answered.json(200, UserCalls.shown(UserCalls.require(ask, name)));
+            case USER_UPDATE -> UserCalls.update(ask, name);
+            case USER_REMOVE -> UserCalls.remove(ask, name);
+            case SERVICE_LIST -> ServiceCalls.list(ask);
+            case SERVICE_CREATE -> ServiceCalls.create(ask);
+            case SERVICE_INSPECT -> ServiceCalls.inspect(ask, name);
+            case SERVICE_UPDATE -> ServiceCalls.update(ask, name);
+            case SERVICE_REMOVE -> ServiceCalls.remove(ask, name);
+            case SERVICE_NODES -> OwnCalls.nodes(ask, name);
+            case TASK_LIST -> TaskCalls.list(ask);
+            case TASK_INSPECT -> Answered.json(200, ApiJson.task(view, Lookup.task(view, name)));
+            case SECRET_LIST -> SecretCalls.secrets(ask);
+            case SECRET_CREATE -> SecretCalls.createSecret(ask);
+            case SECRET_INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(view, name)));
+            case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
+            case SECRET_REMOVE ->
+                withoutAnswer(new Command.RemoveSecret(Lookup.secret(view, name).id()));
+            case CONFIG_LIST -> SecretCalls.configs(ask);
+            case CONFIG_CREATE -> SecretCalls.createConfig(ask);
+            case CONFIG_INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(view, name)));
+            case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
+            case CONFIG_REMOVE ->
+                withoutAnswer(new Command.RemoveConfig(Lookup.config(view, name).id()));
+            case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
+            case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
+            case NETWORK_INSPECT -> Answered.json(200, ApiJson.network(Lookup.network(view, name)));
+            case NETWORK_REMOVE ->
+                withoutAnswer(
+                        new Command.RemoveNetwork(Lookup.network(view, name).id()));
+            case VOLUME_LIST -> PinnedVolumeCalls.list(view);
+            case VOLUME_INSPECT -> PinnedVolumeCalls.inspect(view, name);
+            case VOLUME_REMOVE -> PinnedVolumeCalls.submit(name, new VolumeRequest.Remove());
+            case VOLUME_MOVE ->
+                PinnedVolumeCalls.submit(
+                        name,
+                        new VolumeRequest.Move(
+                                freshName.get(),
+                                Lookup.node(view, query.text("node")).id(),
+                                query.isSet("force")));
+            case VOLUME_BACKUP ->
+                PinnedVolumeCalls.submit(name, new VolumeRequest.BackUp(freshName.get(), query.text("repository")));
+            case VOLUME_VERIFY ->
+                PinnedVolumeCalls.submit(
+                        name,
+                        new VolumeRequest.Verify(freshName.get(), query.text("repository"), query.text("command")));
+            case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
+            case VOLUME_FORGET ->
+                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
+            case ROUTE_LIST ->
+                new ApiResult.Listed(RouteStatus.all(view).stream().map(Codec.JSON::tree));
+            case ROUTE_AUTHORITY -> RouteCalls.authority(view);
+            case ROUTE_RENEW -> RouteCalls.renew(name.toLowerCase(Locale.ROOT), view);
+            case Operation other -> throw new IllegalStateException("the cluster does not answer " + other);
+        };
+    }
+
+    private static ApiResult withoutAnswer(Command command) {
+        return new ApiResult.Submit(command, _ -> Answered.empty(204));
     }
 }

@@ -10,7 +10,9 @@ import java.util.TreeMap;
 /// @param type node, service, network, secret, config or task
 /// @param action create, update or remove
 /// @param attributes the object's name, and the old and new values of changed fields (`.old`, `.new`)
-public record ClusterEvent(String type, String action, String id, Map<String, String> attributes, Instant at) {
+/// @param stack that its object belongs to; empty if none
+public record ClusterEvent(
+        String type, String action, String id, Map<String, String> attributes, Instant at, String stack) {
     /// Copies the attributes.
     public ClusterEvent {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));

@@ -1,5 +1,6 @@
 package io.panal.core.api;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -14,6 +15,8 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
@@ -47,14 +50,15 @@ public final class ClusterEvents {
                                     action(object, old),
                                     object.id().value(),
                                     attributes,
-                                    batch.at())));
+                                    batch.at(),
+                                    Stacks.of(object, before))));
                 }
                 case Change.Delete(String kind, String id) -> {
                     Optional<Stored<?>> old = take(former, before, Kind.of(kind), id);
                     old.filter(object -> !(object instanceof Network network && network.departing()))
                             .flatMap(object -> told(object, Optional.empty()))
-                            .ifPresent(attributes ->
-                                    events.add(new ClusterEvent(kind, "remove", id, attributes, batch.at())));
+                            .ifPresent(attributes -> events.add(new ClusterEvent(
+                                    kind, "remove", id, attributes, batch.at(), Stacks.of(old.orElseThrow(), before))));
                 }
             }
         }
@@ -66,12 +70,14 @@ public final class ClusterEvents {
     ///
     /// @param before the state before the batch
     public static List<ClusterEvent> ofTasks(View before, Batch batch) {
+        Map<Id<Service>, String> stacks = new TreeMap<>();
         Map<String, Optional<Task>> changed = new LinkedHashMap<>();
         for (Change change : batch.changes()) {
             switch (change) {
                 case Change.Put(Task task) -> changed.put(task.id().value(), Optional.of(task));
                 case Change.Delete(String kind, String id)
                 when kind.equals(Kind.TASK.name()) -> changed.put(id, Optional.empty());
+                case Change.Put(Service service) -> stacks.put(service.id(), Stacks.of(service, before));
                 case Change.Put _, Change.Delete _ -> {}
             }
         }
@@ -79,17 +85,22 @@ public final class ClusterEvents {
         changed.forEach((id, now) -> {
             Optional<Task> old = before.tasks().find(new Id<>(id));
             String action = now.isEmpty() ? "remove" : old.isEmpty() ? "create" : "update";
-            now.or(() -> old).ifPresent(task -> events.add(ofTask(action, task, batch)));
+            now.or(() -> old)
+                    .ifPresent(task -> events.add(ofTask(
+                            action,
+                            task,
+                            batch,
+                            stacks.computeIfAbsent(task.serviceId(), _ -> Stacks.of(task, before)))));
         });
         return events;
     }
 
-    private static ClusterEvent ofTask(String action, Task task, Batch batch) {
+    private static ClusterEvent ofTask(String action, Task task, Batch batch, String stack) {
         Map<String, String> told = new TreeMap<>();
         told.put("service", task.serviceId().value());
         told.put("state", task.status().state().word());
         task.nodeId().ifPresent(node -> told.put("node", node.value()));
-        return new ClusterEvent(Kind.TASK.name(), action, task.id().value(), told, batch.at());
+        return new ClusterEvent(Kind.TASK.name(), action, task.id().value(), told, batch.at(), stack);
     }
 
     /// A network counts as removed when its user removes it, even if tasks are still stopping on it.
@@ -118,7 +129,7 @@ public final class ClusterEvents {
     private static Optional<Map<String, String>> told(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> told = new TreeMap<>();
         switch (object) {
-            case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, Volume _ -> {
+            case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, User _, UserAuthority _, Volume _ -> {
                 return Optional.empty();
             }
             case Node node -> {

@@ -29,26 +29,7 @@ public final class ClusterNetworkCalls {
 
     private ClusterNetworkCalls() {}
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        String method = ask.request().method();
-        if (path.size() == 1) {
-            return method.equals("GET") ? list(ask) : ask.notMine();
-        }
-        // The names of a host's own networks may contain slashes, and clients ask for them here too.
-        String name = String.join("/", path.subList(1, path.size()));
-        return switch (method) {
-            case "GET" -> Answered.json(200, ApiJson.network(Lookup.network(ask.view(), name)));
-            case "DELETE" ->
-                new Submit(
-                        new Command.RemoveNetwork(
-                                Lookup.network(ask.view(), name).id()),
-                        _ -> Answered.empty(204));
-            case "POST" -> name.equals("create") ? create(ask) : ask.notMine();
-            default -> ask.notMine();
-        };
-    }
-
-    private static ApiResult list(Ask ask) {
+    static ApiResult list(Ask ask) {
         Filters filters = filters(ask.query());
         return new ApiResult.Listed(ask.view().networks().all().stream()
                 .filter(network -> isShown(network, ask.view(), filters))
@@ -125,10 +106,10 @@ public final class ClusterNetworkCalls {
                 || tree.path("Scope").asString("").equals("swarm");
     }
 
-    private static ApiResult create(Ask ask) {
+    static ApiResult create(Ask ask) {
         Shape.Fitted body = Bodies.fitted(ask.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
-        if (!isForSwarm(tree)) {
+        if (!isForSwarm(tree) && ask.sight().isEmpty()) {
             return ask.notMine();
         }
         Network.NetworkSpec spec = Bodies.bind(tree, Network.NetworkSpec.class);

@@ -1,5 +1,6 @@
 package io.panal.core.api;
 
+import io.panal.core.access.Operation;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -18,6 +19,25 @@ import java.util.function.Function;
 /// Finds an object by the text that a user enters: its id, otherwise its name, otherwise the beginning of its id.
 public final class Lookup {
     private Lookup() {}
+
+    /// The object that a route's path names; empty if there is none, or more than one.
+    public static Optional<Stored<?>> find(Operation.Subject subject, String name, View view) {
+        try {
+            return switch (subject) {
+                case NONE -> Optional.empty();
+                case NODE -> Optional.of(node(view, name));
+                case SERVICE -> Optional.of(service(view, name));
+                case TASK -> Optional.of(task(view, name));
+                case CONTAINER -> TaskNames.find(view, name).map(TaskNames.Found::task);
+                case SECRET -> Optional.of(secret(view, name));
+                case CONFIG -> Optional.of(config(view, name));
+                case NETWORK -> Optional.of(network(view, name));
+                case VOLUME -> view.volumeNamed(name).map(volume -> volume);
+            };
+        } catch (ApiRefusal _) {
+            return Optional.empty();
+        }
+    }
 
     /// @throws ApiRefusal if there is none, or more than one
     public static Service service(View view, String name) {

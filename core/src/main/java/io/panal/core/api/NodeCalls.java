@@ -15,23 +15,7 @@ final class NodeCalls {
 
     private NodeCalls() {}
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        String method = ask.request().method();
-        return switch (path.size()) {
-            case 1 -> method.equals("GET") ? list(ask) : ask.notMine();
-            case 2 ->
-                switch (method) {
-                    case "GET" ->
-                        Answered.json(200, ApiJson.node(Lookup.node(ask.view(), path.get(1)), ask.standing()));
-                    case "DELETE" -> remove(ask, path.get(1));
-                    default -> ask.notMine();
-                };
-            case 3 -> method.equals("POST") && path.get(2).equals("update") ? update(ask, path.get(1)) : ask.notMine();
-            default -> ask.notMine();
-        };
-    }
-
-    private static ApiResult list(Ask ask) {
+    static ApiResult list(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         refuseOthers(filters, "role", List.of("manager", "worker"));
         refuseOthers(filters, "membership", List.of("accepted", "pending"));
@@ -60,7 +44,7 @@ final class NodeCalls {
                 && filters.exact("membership", "accepted");
     }
 
-    private static ApiResult update(Ask ask, String name) {
+    static ApiResult update(Ask ask, String name) {
         ObjectNode tree = Bodies.object(ask.request(), Node.NodeSpec.class);
         long version = Bodies.version(ask.request(), "node");
         word(tree, "Role", List.of("worker", "manager"));
@@ -78,7 +62,7 @@ final class NodeCalls {
         tree.put(key, word.toLowerCase(Locale.ROOT));
     }
 
-    private static ApiResult remove(Ask ask, String name) {
+    static ApiResult remove(Ask ask, String name) {
         Node node = Lookup.node(ask.view(), name);
         return new Submit(new Command.RemoveNode(node.id(), ask.query().isSet("force")), _ -> Answered.empty(200));
     }

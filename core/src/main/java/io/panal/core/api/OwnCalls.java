@@ -2,8 +2,6 @@ package io.panal.core.api;
 
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.manager.scheduler.NodeSuitability;
-import io.panal.core.model.Service;
-import java.util.List;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -12,21 +10,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class OwnCalls {
     private OwnCalls() {}
 
-    static boolean isOwn(List<String> path) {
-        return path.size() == 4
-                && path.getFirst().equals("panal")
-                && path.get(1).equals("services")
-                && path.getLast().equals("nodes");
-    }
-
-    static ApiResult handle(Ask ask, List<String> path) {
-        if (!isOwn(path) || !ask.request().method().equals("GET")) {
-            return ask.notMine();
-        }
-        Service service = Lookup.service(ask.view(), path.get(2));
+    static ApiResult nodes(Ask ask, String name) {
         return Answered.json(
                 200,
-                ApiJson.list(NodeSuitability.of(service, ask.view()).stream()
+                ApiJson.list(NodeSuitability.of(Lookup.service(ask.view(), name), ask.view()).stream()
                         .map(suitability -> portrait(ask, suitability))
                         .toList()));
     }

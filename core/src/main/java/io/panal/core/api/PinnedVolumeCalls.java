@@ -32,27 +32,14 @@ import tools.jackson.databind.node.ObjectNode;
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
-    static boolean isOwn(List<String> path) {
-        return path.size() >= 2
-                && path.getFirst().equals("panal")
-                && path.get(1).equals("volumes");
+    static ApiResult list(View view) {
+        return new ApiResult.Listed(view.volumes().all().stream()
+                .sorted(Comparator.comparing(Volume::name))
+                .map(volume -> shown(volume, view)));
     }
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        View view = ask.view();
-        return switch (ask.request().method() + " " + path.size()) {
-            case "GET 2" ->
-                new ApiResult.Listed(view.volumes().all().stream()
-                        .sorted(Comparator.comparing(Volume::name))
-                        .map(volume -> shown(volume, view)));
-            case "GET 3" -> ApiResult.Answered.json(200, shown(require(view, path.get(2)), view));
-            case "DELETE 3" -> submit(path.get(2), new VolumeRequest.Remove());
-            case "POST 4" ->
-                request(ask, path.get(3))
-                        .map(request -> submit(path.get(2), request))
-                        .orElseGet(ask::notMine);
-            default -> ask.notMine();
-        };
+    static ApiResult inspect(View view, String name) {
+        return ApiResult.Answered.json(200, shown(require(view, name), view));
     }
 
     private static Volume require(View view, String name) {
@@ -61,27 +48,7 @@ final class PinnedVolumeCalls {
                         404, "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(name)));
     }
 
-    private static Optional<VolumeRequest> request(Ask ask, String verb) {
-        Query query = ask.query();
-
-        return switch (verb) {
-            case "move" ->
-                Optional.of(new VolumeRequest.Move(
-                        ask.freshName().get(),
-                        Lookup.node(ask.view(), query.text("node")).id(),
-                        query.isSet("force")));
-            case "verify" ->
-                Optional.of(new VolumeRequest.Verify(
-                        ask.freshName().get(), query.text("repository"), query.text("command")));
-            case "backup" ->
-                Optional.of(new VolumeRequest.BackUp(ask.freshName().get(), query.text("repository")));
-            case "cancel" -> Optional.of(new VolumeRequest.Cancel());
-            case "forget" -> Optional.of(new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
-            default -> Optional.empty();
-        };
-    }
-
-    private static ApiResult submit(String name, VolumeRequest request) {
+    static ApiResult submit(String name, VolumeRequest request) {
         return new ApiResult.Submit(
                 new Command.ChangeVolume(name, request), done -> ApiResult.Answered.json(200, Map.of("ID", done.id())));
     }

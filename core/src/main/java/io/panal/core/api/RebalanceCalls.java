@@ -2,7 +2,6 @@ package io.panal.core.api;
 
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Command;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -24,26 +23,22 @@ import tools.jackson.databind.node.ObjectNode;
 final class RebalanceCalls {
     private RebalanceCalls() {}
 
-    static boolean isOwn(List<String> path) {
-        return path.equals(List.of("panal", "rebalance")) || path.equals(List.of("panal", "rebalance", "plan"));
+    static List<Id<Service>> named(Ask ask) {
+        return Stream.of(ask.query().text("services").split(","))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Lookup.service(ask.view(), name).id())
+                .toList();
     }
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        View view = ask.view();
-        List<Id<Service>> named = Stream.of(ask.query().text("services").split(","))
-                .filter(name -> !name.isEmpty())
-                .map(name -> Lookup.service(view, name).id())
-                .toList();
-        return switch (ask.request().method() + " " + path.getLast()) {
-            case "POST rebalance" ->
-                new ApiResult.Submit(new Command.RebalanceServices(named), _ -> Answered.empty(204));
-            case "GET plan" -> Answered.json(200, plan(Rebalancer.propose(named, view), view));
-            case "GET rebalance" ->
-                new ApiResult.Listed(view.services().all().stream()
-                        .filter(service -> named.isEmpty() || named.contains(service.id()))
-                        .flatMap(service -> service.rebalance().map(own -> progress(service, own, view)).stream()));
-            default -> ask.notMine();
-        };
+    static ApiResult list(Ask ask) {
+        List<Id<Service>> named = named(ask);
+        return new ApiResult.Listed(ask.view().services().all().stream()
+                .filter(service -> named.isEmpty() || named.contains(service.id()))
+                .flatMap(service -> service.rebalance().map(own -> progress(service, own, ask.view())).stream()));
+    }
+
+    static ApiResult proposal(Ask ask) {
+        return Answered.json(200, plan(Rebalancer.propose(named(ask), ask.view()), ask.view()));
     }
 
     private static ObjectNode plan(Rebalancer.Proposal proposal, View view) {

@@ -1,17 +1,14 @@
 package io.panal.core.api;
 
-import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Id;
 import io.panal.core.model.Route;
 import io.panal.core.route.CertificateSource;
-import io.panal.core.route.RouteStatus;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /// `/panal/routes`: GET lists [RouteStatus], `GET /panal/routes/authority` has the root certificate for private
@@ -19,28 +16,14 @@ import java.util.Map;
 final class RouteCalls {
     private RouteCalls() {}
 
-    static boolean isOwn(List<String> path) {
-        return path.size() >= 2 && path.subList(0, 2).equals(List.of("panal", "routes"));
+    static ApiResult authority(View view) {
+        return view.issuer()
+                .map(issuer -> ApiResult.Answered.json(200, Map.of("Certificate", issuer.rootCertificate())))
+                .orElseGet(
+                        () -> ApiResult.Answered.refused(404, "the swarm creates its authority with its first route"));
     }
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        String method = ask.request().method();
-        if (method.equals("GET") && path.size() == 2) {
-            return new ApiResult.Listed(RouteStatus.all(ask.view()).stream().map(Codec.JSON::tree));
-        }
-        if (method.equals("GET") && path.size() == 3 && path.getLast().equals("authority")) {
-            return ask.view()
-                    .issuer()
-                    .map(issuer -> ApiResult.Answered.json(200, Map.of("Certificate", issuer.rootCertificate())))
-                    .orElseGet(() ->
-                            ApiResult.Answered.refused(404, "the swarm creates its authority with its first route"));
-        }
-        return method.equals("POST") && path.size() == 4 && path.getLast().equals("renew")
-                ? renew(path.get(2).toLowerCase(Locale.ROOT), ask.view())
-                : ask.notMine();
-    }
-
-    private static ApiResult renew(String host, View view) {
+    static ApiResult renew(String host, View view) {
         return switch (Routes.hosts(view).get(host)) {
             case null -> ApiResult.Answered.refused(404, "no route has the host name " + Printable.line(host, 253));
             case CertificateSource.None(String why) -> ApiResult.Answered.refused(409, why);

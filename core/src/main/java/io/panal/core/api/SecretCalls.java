@@ -23,66 +23,20 @@ final class SecretCalls {
 
     private SecretCalls() {}
 
-    static ApiResult secrets(Ask ask, List<String> path) {
-        return switch (verb(ask, path)) {
-            case LIST -> {
-                Filters filters = Filters.of(ask.query(), FILTERS);
-                yield new ApiResult.Listed(ask.view().secrets().all().stream()
-                        .filter(own ->
-                                fits(own.id(), own.spec().name(), own.spec().labels(), filters))
-                        .map(ApiJson::secret));
-            }
-            case INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(ask.view(), path.get(1))));
-            case CREATE -> createSecret(ask);
-            case UPDATE -> updateSecret(ask, path.get(1));
-            case REMOVE ->
-                new Submit(
-                        new Command.RemoveSecret(
-                                Lookup.secret(ask.view(), path.get(1)).id()),
-                        _ -> Answered.empty(204));
-            case NONE -> ask.notMine();
-        };
+    static ApiResult secrets(Ask ask) {
+        Filters filters = Filters.of(ask.query(), FILTERS);
+        return new ApiResult.Listed(ask.view().secrets().all().stream()
+                .filter(own -> ask.sees(own)
+                        && fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                .map(ApiJson::secret));
     }
 
-    static ApiResult configs(Ask ask, List<String> path) {
-        return switch (verb(ask, path)) {
-            case LIST -> {
-                Filters filters = Filters.of(ask.query(), FILTERS);
-                yield new ApiResult.Listed(ask.view().configs().all().stream()
-                        .filter(own ->
-                                fits(own.id(), own.spec().name(), own.spec().labels(), filters))
-                        .map(ApiJson::config));
-            }
-            case INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(ask.view(), path.get(1))));
-            case CREATE -> createConfig(ask);
-            case UPDATE -> updateConfig(ask, path.get(1));
-            case REMOVE ->
-                new Submit(
-                        new Command.RemoveConfig(
-                                Lookup.config(ask.view(), path.get(1)).id()),
-                        _ -> Answered.empty(204));
-            case NONE -> ask.notMine();
-        };
-    }
-
-    private enum Verb {
-        LIST,
-        INSPECT,
-        CREATE,
-        UPDATE,
-        REMOVE,
-        NONE
-    }
-
-    private static Verb verb(Ask ask, List<String> path) {
-        return switch (ask.request().method() + " " + path.size()) {
-            case "GET 1" -> Verb.LIST;
-            case "GET 2" -> Verb.INSPECT;
-            case "POST 2" -> path.get(1).equals("create") ? Verb.CREATE : Verb.NONE;
-            case "POST 3" -> path.get(2).equals("update") ? Verb.UPDATE : Verb.NONE;
-            case "DELETE 2" -> Verb.REMOVE;
-            default -> Verb.NONE;
-        };
+    static ApiResult configs(Ask ask) {
+        Filters filters = Filters.of(ask.query(), FILTERS);
+        return new ApiResult.Listed(ask.view().configs().all().stream()
+                .filter(own -> ask.sees(own)
+                        && fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                .map(ApiJson::config));
     }
 
     private static boolean fits(Id<?> id, String name, Map<String, String> labels, Filters filters) {
@@ -92,7 +46,7 @@ final class SecretCalls {
                 && filters.labels("label", labels);
     }
 
-    private static ApiResult createSecret(Ask ask) {
+    static ApiResult createSecret(Ask ask) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         checkName(spec.name());
@@ -113,7 +67,7 @@ final class SecretCalls {
                 new Command.CreateSecret(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
     }
 
-    private static ApiResult createConfig(Ask ask) {
+    static ApiResult createConfig(Ask ask) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         checkName(spec.name());
@@ -128,7 +82,7 @@ final class SecretCalls {
                 new Command.CreateConfig(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
     }
 
-    private static ApiResult updateSecret(Ask ask, String name) {
+    static ApiResult updateSecret(Ask ask, String name) {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         long version = Bodies.version(ask.request(), "secret");
@@ -137,7 +91,7 @@ final class SecretCalls {
         return new Submit(new Command.UpdateSecret(own.id(), version, spec.labels()), _ -> Answered.empty(200));
     }
 
-    private static ApiResult updateConfig(Ask ask, String name) {
+    static ApiResult updateConfig(Ask ask, String name) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         long version = Bodies.version(ask.request(), "config");

@@ -24,28 +24,12 @@ final class ServiceCalls {
 
     private ServiceCalls() {}
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        String method = ask.request().method();
-        return switch (path.size()) {
-            case 1 -> method.equals("GET") ? list(ask) : ask.notMine();
-            case 2 ->
-                switch (method) {
-                    case "GET" -> inspect(ask, path.get(1));
-                    case "DELETE" -> remove(ask, path.get(1));
-                    case "POST" -> path.get(1).equals("create") ? create(ask) : ask.notMine();
-                    default -> ask.notMine();
-                };
-            case 3 -> method.equals("POST") && path.get(2).equals("update") ? update(ask, path.get(1)) : ask.notMine();
-            default -> ask.notMine();
-        };
-    }
-
-    private static ApiResult list(Ask ask) {
+    static ApiResult list(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         boolean defaults = ask.query().isSet("insertDefaults");
         boolean status = ask.query().isSet("status");
         return new ApiResult.Listed(ask.view().services().all().stream()
-                .filter(service -> fits(service, filters))
+                .filter(service -> ask.sees(service) && fits(service, filters))
                 .map(service -> {
                     ObjectNode node = ApiJson.service(service, defaults);
                     if (status) {
@@ -70,12 +54,12 @@ final class ServiceCalls {
                 && filters.exact("runtime", "container");
     }
 
-    private static Answered inspect(Ask ask, String name) {
+    static Answered inspect(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
         return Answered.json(200, ApiJson.service(service, ask.query().isSet("insertDefaults")));
     }
 
-    private static ApiResult create(Ask ask) {
+    static ApiResult create(Ask ask) {
         Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
         ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
@@ -101,7 +85,7 @@ final class ServiceCalls {
                 .toList();
     }
 
-    private static Answered created(String id, List<String> warnings) {
+    static Answered created(String id, List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", id);
         if (!warnings.isEmpty()) {
@@ -110,7 +94,7 @@ final class ServiceCalls {
         return Answered.json(201, node);
     }
 
-    private static ApiResult update(Ask ask, String name) {
+    static ApiResult update(Ask ask, String name) {
         // dockerode sends its one object both as the query and as the body.
         Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class).besideParameter("version");
         long version = Bodies.version(ask.request(), "service");
@@ -132,13 +116,13 @@ final class ServiceCalls {
                 done -> updated(warnings(body, done)));
     }
 
-    private static Answered updated(List<String> warnings) {
+    static Answered updated(List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.set("Warnings", warnings.isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(warnings));
         return Answered.json(200, node);
     }
 
-    private static ApiResult remove(Ask ask, String name) {
+    static ApiResult remove(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
         return new Submit(new Command.RemoveService(service.id()), _ -> Answered.empty(200));
     }

@@ -6,7 +6,6 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.TaskExtensions;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -16,22 +15,11 @@ final class SwarmCalls {
 
     private SwarmCalls() {}
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        return switch (ask.request().method() + " " + String.join("/", path)) {
-            case "GET swarm" -> Answered.json(200, ApiJson.clusterWithTokens(cluster(ask)));
-            case "GET swarm/unlockkey" ->
-                Answered.json(
-                        200, ApiJson.pair("UnlockKey", cluster(ask).unlockKey().orElse("")));
-            case "POST swarm/update" -> update(ask);
-            default -> ask.notMine();
-        };
-    }
-
-    private static Cluster cluster(Ask ask) {
+    static Cluster cluster(Ask ask) {
         return ask.view().cluster().orElseThrow(() -> ApiRefusal.missing("cluster", "default"));
     }
 
-    private static ApiResult update(Ask ask) {
+    static ApiResult update(Ask ask) {
         ObjectNode tree = Bodies.object(ask.request(), Cluster.ClusterSpec.class);
         long version = Bodies.version(ask.request(), "swarm");
         String name = tree.path("Name").asString("");

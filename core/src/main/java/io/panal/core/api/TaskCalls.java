@@ -1,6 +1,5 @@
 package io.panal.core.api;
 
-import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.manager.orchestrator.Outdated;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -27,16 +27,7 @@ final class TaskCalls {
 
     private TaskCalls() {}
 
-    static ApiResult handle(Ask ask, List<String> path) {
-        if (!ask.request().method().equals("GET") || path.size() > 2) {
-            return ask.notMine();
-        }
-        return path.size() == 1
-                ? list(ask)
-                : Answered.json(200, ApiJson.task(ask.view(), Lookup.task(ask.view(), path.get(1))));
-    }
-
-    private static ApiResult list(Ask ask) {
+    static ApiResult list(Ask ask) {
         Filters filters = identified(ask, Filters.of(ask.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
             if (!STATES.contains(state)) {
@@ -44,7 +35,8 @@ final class TaskCalls {
             }
         }
         return new ApiResult.Listed(ApiJson.tasks(
-                ask.view(), candidates(ask.view(), filters).filter(task -> fits(ask.view(), task, filters))));
+                ask.view(),
+                candidates(ask.view(), filters).filter(task -> ask.sees(task) && fits(ask.view(), task, filters))));
     }
 
     /// Uses an index where a filter allows it, because the client's progress display asks five times a second.
@@ -83,7 +75,11 @@ final class TaskCalls {
         values.computeIfPresent(
                 "service",
                 (_, names) -> names.stream()
-                        .map(name -> Lookup.service(ask.view(), name).id().value())
+                        .map(name -> Optional.of(Lookup.service(ask.view(), name))
+                                .filter(ask::sees)
+                                .orElseThrow(() -> ApiRefusal.missing("service", name))
+                                .id()
+                                .value())
                         .toList());
         values.computeIfPresent(
                 "node",

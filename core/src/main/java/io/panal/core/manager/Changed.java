@@ -18,6 +18,8 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
@@ -137,6 +139,7 @@ final class Changed {
                             .forEach(service -> inIngress(service, view));
                 // Its content never changes, and it cannot be deleted while a service uses it.
                 case Config _ -> {}
+                case User _, UserAuthority _ -> {}
             }
         }
 

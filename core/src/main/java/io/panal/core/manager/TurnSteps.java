@@ -27,6 +27,8 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
 import io.panal.core.store.Change;
@@ -123,7 +125,9 @@ final class TurnSteps {
                         Guest _,
                         Volume _,
                         Certificate _,
-                        Issuer _ -> {}
+                        Issuer _,
+                        User _,
+                        UserAuthority _ -> {}
             }
         }
     }
@@ -176,7 +180,7 @@ final class TurnSteps {
                 VolumeClaims.mounting(volume, view).forEach(agenda::wake);
                 view.servicesMounting(volume.name()).forEach(service -> agenda.wake(service.id()));
             }
-            case Secret _, Config _, Guest _, Certificate _, Issuer _ -> {}
+            case Secret _, Config _, Guest _, Certificate _, Issuer _, User _, UserAuthority _ -> {}
         }
     }
 

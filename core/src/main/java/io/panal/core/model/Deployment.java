@@ -2,6 +2,7 @@ package io.panal.core.model;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// One run of `stack deploy`. The services of one compose file may write to one volume; others may not.
@@ -11,13 +12,34 @@ import java.util.stream.Stream;
 /// @param neighbours those that share one too, but where one of the two only reads
 /// @param isListed whether the client has named all companions. The stock client names none: only the id connects
 ///   its services
-public record Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
+/// @param author empty in a swarm without users
+public record Deployment(
+        String id, List<String> companions, List<String> neighbours, boolean isListed, Optional<Author> author) {
+    /// The label with the name of an object's stack.
+    public static final String STACK = "com.docker.stack.namespace";
+
     /// For a request that belongs to no deployment.
     public static final Deployment NONE = unlisted("");
 
     public Deployment {
         companions = List.copyOf(companions);
         neighbours = List.copyOf(neighbours);
+    }
+
+    public Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
+        this(id, companions, neighbours, isListed, Optional.empty());
+    }
+
+    /// @param isConfined whether a deployer has ever written the service. Its tasks then lack `NET_RAW`, and nodes
+    ///     check whose volumes they mount
+    public record Author(String name, boolean isConfined) {}
+
+    public Deployment withAuthor(Author next) {
+        return new Deployment(id, companions, neighbours, isListed, Optional.of(next));
+    }
+
+    public boolean isConfined() {
+        return author.filter(Author::isConfined).isPresent();
     }
 
     public static Deployment unlisted(String id) {
@@ -34,6 +56,6 @@ public record Deployment(String id, List<String> companions, List<String> neighb
     }
 
     public Deployment withSharers(Collection<String> writers, Collection<String> others) {
-        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed);
+        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author);
     }
 }

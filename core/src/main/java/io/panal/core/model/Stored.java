@@ -4,7 +4,20 @@ package io.panal.core.model;
 ///
 /// @param <T> the implementing class
 public sealed interface Stored<T extends Stored<T>>
-        permits Certificate, Cluster, Config, Guest, Issuer, Network, Node, Revision, Secret, Service, Task, Volume {
+        permits Certificate,
+                Cluster,
+                Config,
+                Guest,
+                Issuer,
+                Network,
+                Node,
+                Revision,
+                Secret,
+                Service,
+                Task,
+                User,
+                UserAuthority,
+                Volume {
     Id<T> id();
 
     Meta meta();

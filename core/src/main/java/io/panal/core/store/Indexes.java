@@ -1,6 +1,7 @@
 package io.panal.core.store;
 
 import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -19,6 +20,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.User;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Table.Index;
 import java.util.List;
@@ -34,6 +36,8 @@ final class Indexes {
     static final String BY_NETWORK = "network";
     static final String BY_PORT = "port";
     static final String BY_FILE = "file";
+    static final String BY_KEY = "key";
+    static final String BY_STACK = "stack";
     static final String BY_TRANSFER = "transfer";
 
     /// The host names of a service's routes, and [#ANY_HOST] if it asks for any.
@@ -92,6 +96,11 @@ final class Indexes {
                         new Index<>(BY_NAME, service -> List.of(service.spec().name())),
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_PORT, Indexes::ports),
+                        new Index<>(
+                                BY_STACK,
+                                service -> Stream.ofNullable(
+                                                service.spec().labels().get(Deployment.STACK))
+                                        .toList()),
                         new Index<>(BY_FILE, Indexes::files),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_HOST, Indexes::hosts),
@@ -154,6 +163,11 @@ final class Indexes {
                                 BY_TRANSFER,
                                 volume -> volume.transfer().map(Volume.Transfer::id).stream()
                                         .toList()))));
+        tables.put(
+                Kind.USER.name(),
+                Table.<User>empty(List.of(
+                        new Index<>(BY_KEY, user -> List.of(user.key().fingerprint())),
+                        new Index<>(BY_NAME, user -> user.isRemoved() ? List.of() : List.of(user.name())))));
         return Kind.ALL.stream()
                 .<Table<?>>map(kind -> tables.getOrDefault(kind.name(), Table.empty(List.of())))
                 .toList();

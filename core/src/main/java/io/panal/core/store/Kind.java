@@ -12,6 +12,8 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import java.util.List;
 
@@ -30,10 +32,25 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
 
     public static final Kind<Certificate> CERTIFICATE = new Kind<>("certificate", Certificate.class);
     public static final Kind<Issuer> ISSUER = new Kind<>("issuer", Issuer.class);
+    public static final Kind<User> USER = new Kind<>("user", User.class);
+    public static final Kind<UserAuthority> USER_AUTHORITY = new Kind<>("user authority", UserAuthority.class);
 
     /// In the order in which snapshots contain them.
     public static final List<Kind<?>> ALL = List.of(
-            CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST, VOLUME, CERTIFICATE, ISSUER);
+            CLUSTER,
+            NODE,
+            NETWORK,
+            SERVICE,
+            REVISION,
+            TASK,
+            SECRET,
+            CONFIG,
+            GUEST,
+            VOLUME,
+            CERTIFICATE,
+            ISSUER,
+            USER,
+            USER_AUTHORITY);
 
     /// This kind's place in [#ALL].
     int position() {
@@ -67,6 +84,8 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Volume _ -> VOLUME;
             case Certificate _ -> CERTIFICATE;
             case Issuer _ -> ISSUER;
+            case User _ -> USER;
+            case UserAuthority _ -> USER_AUTHORITY;
         };
     }
 }

@@ -14,6 +14,8 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +110,16 @@ public final class Leases implements Derived<Leases> {
             case Task task -> task.isReleased() ? List.of() : task.networksAttachments();
             case Node node -> node.attachments();
             case Guest guest -> List.of(guest.attachment());
-            case Cluster _, Network _, Revision _, Secret _, Config _, Volume _, Certificate _, Issuer _ -> List.of();
+            case Cluster _,
+                    Network _,
+                    Revision _,
+                    Secret _,
+                    Config _,
+                    Volume _,
+                    Certificate _,
+                    Issuer _,
+                    User _,
+                    UserAuthority _ -> List.of();
         };
     }
 

@@ -17,6 +17,8 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import io.panal.core.model.Volume;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,6 +118,28 @@ public final class View {
 
     public Table<Volume> volumes() {
         return table(Kind.VOLUME);
+    }
+
+    public Table<User> users() {
+        return table(Kind.USER);
+    }
+
+    /// Also one that was removed.
+    public Optional<User> userWithKey(String fingerprint) {
+        return users().under(Indexes.BY_KEY, fingerprint).stream().findFirst();
+    }
+
+    public Optional<User> userNamed(String name) {
+        return users().under(Indexes.BY_NAME, name).stream().findFirst();
+    }
+
+    /// Present from the first user on.
+    public Optional<UserAuthority> userAuthority() {
+        return table(Kind.USER_AUTHORITY).find(UserAuthority.ID);
+    }
+
+    public Collection<Service> servicesOfStack(String stack) {
+        return services().under(Indexes.BY_STACK, stack);
     }
 
     public Table<Certificate> certificates() {

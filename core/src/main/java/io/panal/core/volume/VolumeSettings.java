@@ -1,5 +1,6 @@
 package io.panal.core.volume;
 
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.Volume;
@@ -44,6 +45,7 @@ public record VolumeSettings(
     public static final String NOT_PINNED = "only a pinned volume is backed up, and this service does not pin it:"
             + " use a named local volume, and one replica or {{.Task.Slot}} in the name";
 
+    private static final List<String> VOLUME_LABELS = List.of(VolumeUse.PIN, VolumeUse.WRITERS, MOVE, FLUSH);
     private static final List<String> BACKUP_KEYS =
             List.of("to", "schedule", "timezone", "by", "dump", "load", "keep", "verify", "check");
     private static final Pattern KEEP = Pattern.compile("(last|hourly|daily|weekly|monthly|yearly)=([1-9][0-9]{0,5})");
@@ -133,7 +135,12 @@ public record VolumeSettings(
     /// file.
     public static Optional<Secret> secret(String name, Map<String, String> labels, View view) {
         return Optional.ofNullable(labels.get("com.docker.stack.namespace"))
-                .flatMap(stack -> view.secretNamed(stack + "_" + name))
+                .flatMap(stack -> view.secretNamed(stack + "_" + name)
+                        // `shop` could name a secret as if it were of `shop_eu`.
+                        .filter(own -> own.spec()
+                                .labels()
+                                .getOrDefault(Deployment.STACK, stack)
+                                .equals(stack)))
                 .or(() -> view.secretNamed(name));
     }
 
@@ -163,8 +170,7 @@ public record VolumeSettings(
     }
 
     private static void refuseUnknown(String label) {
-        if (label.startsWith("io.panal.volume.")
-                && !List.of(VolumeUse.PIN, VolumeUse.WRITERS, MOVE, FLUSH).contains(label)) {
+        if (label.startsWith("io.panal.volume.") && !VOLUME_LABELS.contains(label)) {
             throw new Malformed(label, "it is unknown; after io.panal.volume. write pin, writers, move or flush");
         }
         if (label.startsWith(BACKUP) && !BACKUP_KEYS.contains(label.substring(BACKUP.length()))) {

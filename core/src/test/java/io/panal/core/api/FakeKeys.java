@@ -6,7 +6,7 @@ import io.panal.core.model.Node;
 import java.util.List;
 
 /// Creates readable texts instead of keys.
-final class FakeKeys implements KeyMaker {
+public final class FakeKeys implements KeyMaker {
     @Override
     public Cluster.Rotation rotation(
             Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {

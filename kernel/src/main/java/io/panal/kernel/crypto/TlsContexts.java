@@ -87,7 +87,7 @@ public final class TlsContexts {
     }
 
     /// Accepts any certificate. Only for users who have asked for that: insecure registries, and `--tls` without
-    /// `--tlsverify`.
+    /// `--tlsverify`; and for a server that looks each client's key up.
     public static TrustManager trustingAnyone() {
         return new Anyone();
     }

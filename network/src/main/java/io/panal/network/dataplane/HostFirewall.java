@@ -139,7 +139,7 @@ final class HostFirewall {
                     .forEach(each -> port(each).ifPresent(forNodes::add));
         });
         Set<HostPortKey> forAll = new HashSet<>(known.relayed());
-        Stream.of(Purpose.INVITATION, Purpose.HTTP, Purpose.HTTPS)
+        Stream.of(Purpose.INVITATION, Purpose.USERS, Purpose.HTTP, Purpose.HTTPS)
                 .forEach(each -> port(each).ifPresent(forAll::add));
         // Managers that wait for a leader to name the nodes could not elect one.
         if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {

@@ -17,6 +17,8 @@ public interface NodeListeners {
         TRANSFER,
         /// Open to everybody.
         INVITATION,
+        /// The Engine API for users with keys; open to everybody.
+        USERS,
         /// The two ports of the proxy for routes; open to everybody.
         HTTP,
         HTTPS

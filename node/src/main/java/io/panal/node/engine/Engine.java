@@ -5,16 +5,28 @@ import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.specification.Volumes;
+import io.panal.core.access.Operation;
 import io.panal.core.api.ApiRefusal;
+import io.panal.core.model.Condition;
 import io.panal.http.ApiVersion;
+import io.panal.http.Call;
+import io.panal.http.ClientLimits;
+import io.panal.http.Endpoint;
 import io.panal.http.Exchange;
 import io.panal.http.Handler;
 import io.panal.http.HttpRefusal;
+import io.panal.http.HttpServer;
 import io.panal.http.Router;
+import io.panal.http.access.AuditLog;
+import io.panal.http.access.Caller;
+import io.panal.http.access.Gate;
+import io.panal.http.access.UserPort;
 import io.panal.images.client.RegistryClient;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
+import io.panal.node.engine.cluster.AccessCalls;
 import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.BuiltImages;
 import io.panal.node.engine.cluster.ClusterCalls;
@@ -38,6 +50,7 @@ import io.panal.node.engine.containers.SocketAttachCalls;
 import io.panal.node.engine.containers.StatisticsCalls;
 import io.panal.node.engine.containers.UpdateCalls;
 import io.panal.node.engine.containers.VolumeCalls;
+import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Refusals;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.CommitCalls;
@@ -75,7 +88,10 @@ import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The Docker Engine API of this node: a [Handler] for any number of sockets.
 public final class Engine implements Handler, AutoCloseable {
@@ -104,6 +120,10 @@ public final class Engine implements Handler, AutoCloseable {
             TaskWork.ImageSource taskImages) {}
 
     private final Router router;
+    private final ClusterCalls cluster;
+    private final AuditLog audit;
+    private final Gate gate;
+    private final UserPort users;
     private final Containers containers;
     private final Buildkit buildkit;
     private final MetricCalls metrics;
@@ -115,12 +135,12 @@ public final class Engine implements Handler, AutoCloseable {
         ContainerServices shared = host.services();
         var services = new ServiceImages(parts.swarm(), host.images());
         var registries = new RegistryCalls(parts.registries(), services);
-        var cluster = new ClusterCalls(
+        cluster = new ClusterCalls(
                 parts.swarm(),
                 shared.networks().local(),
                 new MovedTags(registries::resolve),
                 new ManagerDigests(services::digestOf));
-        router = new Router(cluster::otherwise);
+        router = new Router(Router::notFound);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))
                 .routes(router);
@@ -185,6 +205,21 @@ public final class Engine implements Handler, AutoCloseable {
                 .on("PRI", "*", buildkit::answerAtOnce);
         new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
+        cluster.routes(router);
+        audit = new AuditLog(parts.facts().dataRoot().resolve("audit"));
+        gate = new Gate(parts.swarm(), audit);
+        users = new UserPort(
+                gate,
+                parts.swarm(),
+                new UserPort.Host(
+                        () -> new HttpServer(
+                                through(gate::admitUser, this::dispatch),
+                                ClientLimits.standard(),
+                                headers(parts.facts().version())),
+                        () -> List.of(parts.swarm().membership().nodeAddress()),
+                        port -> shared.networks().listeners().listens(NodeListeners.Purpose.USERS, port)));
+        new AccessCalls(parts.swarm(), parts.engines(), users, audit).routes(router);
+        router.on("GET", "/panal/api", call -> JsonBodies.json(call, 200, router.routes()));
         containers = shared.containers();
         shared.watch().follow(containers, shared.networks().local());
         containers.supervise(starts);
@@ -210,17 +245,43 @@ public final class Engine implements Handler, AutoCloseable {
 
     /// Answers managers' requests about this node's tasks.
     public Handler tasksHandler() {
-        return exchange -> {
-            if (!remote.isAboutTask(exchange)) {
+        return through(gate::admitRelayed, (route, call, endpoint) -> {
+            if (!remote.isAboutTask(call) && !Operation.of(route).equals(Optional.of(Operation.AUDIT_OF_NODE))) {
                 throw new HttpRefusal(403, "a node answers managers only about containers of tasks");
             }
-            handleHere(exchange);
-        };
+            endpoint.answer(call);
+        });
+    }
+
+    public UserPort users() {
+        return users;
+    }
+
+    /// What keeps this node from serving users, or from recording requests.
+    public List<Condition> conditions() {
+        boolean _ = users.follow();
+        return Stream.concat(
+                        users
+                                .problem()
+                                .map(why -> Condition.warning(
+                                                Condition.Kind.PORTS, why, "stop the program that has that port")
+                                        .withSubject("users"))
+                                .stream(),
+                        audit
+                                .problem()
+                                .map(why -> Condition.warning(
+                                                Condition.Kind.DISK,
+                                                why,
+                                                "free that disk before the daemon restarts; the lines wait in its memory")
+                                        .withSubject("audit"))
+                                .stream())
+                .toList();
     }
 
     /// Stops restarting containers, and ends builds.
     @Override
     public void close() {
+        users.close();
         containers.stopSupervising();
         buildkit.close();
         invitations.close();
@@ -229,14 +290,28 @@ public final class Engine implements Handler, AutoCloseable {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        if (!remote.answer(exchange)) {
-            handleHere(exchange);
+        through(gate::admitAdministrator, this::dispatch).handle(exchange);
+    }
+
+    private Handler through(Router.Interceptor door, Router.Interceptor inside) {
+        return exchange -> router.handle(
+                exchange,
+                (route, call, endpoint) ->
+                        door.pass(route, call, allowed -> answer(allowed, own -> inside.pass(route, own, endpoint))));
+    }
+
+    private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {
+        if (Caller.current().limited().isPresent()
+                && Operation.of(route).orElseThrow().place() == Operation.Place.BOTH) {
+            cluster.answer(call);
+        } else if (!remote.answer(call)) {
+            endpoint.answer(call);
         }
     }
 
-    private void handleHere(Exchange exchange) throws IOException {
+    private static void answer(Call call, Endpoint endpoint) throws IOException {
         try {
-            router.handle(exchange);
+            endpoint.answer(call);
         } catch (ApiRefusal refusal) {
             throw new HttpRefusal(refusal.status(), refusal.message());
         } catch (InvalidNetworkException refused) {

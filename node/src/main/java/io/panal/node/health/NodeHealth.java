@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Joins this host's conditions, its membership and the leader's list of problems.
@@ -57,6 +58,9 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private volatile Optional<Running> running = Optional.empty();
     private volatile Surroundings around = Surroundings.NONE;
 
+    private volatile Supplier<List<Condition>> ofEngine = List::of;
+    private volatile Runnable usersChanged = () -> {};
+
     private record Running(SwarmNode node, HostChecks checks) {}
 
     /// @param broken ends the process
@@ -65,9 +69,19 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     public void start(WatchedHost host, SwarmNode node) {
-        var checks = new HostChecks(host.checks(node, () -> around), node::reportConditions);
+        var all = host.checks(node, () -> around);
+        all.put(Kind.DAEMON, () -> ofEngine.get());
+        var checks = new HostChecks(all, node::reportConditions);
         running = Optional.of(new Running(node, checks));
         checks.start();
+    }
+
+    /// The engine is made after the checks have begun.
+    ///
+    /// @param changed called when the users of a manager's state may have changed; must not block
+    public void watch(Supplier<List<Condition>> conditions, Runnable changed) {
+        ofEngine = conditions;
+        usersChanged = changed;
     }
 
     @Override
@@ -117,8 +131,12 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     public void managerStarted(ManagerRole role) {
         var leader = new LeaderHealth(role, this::conditions);
         role.answerBy(leader::answer);
-        role.onLeaderChange(leader::followReceivers);
-        Runnable _ = role.state().watch((_, _, _) -> leader.followReceivers());
+        Runnable follow = () -> {
+            leader.followReceivers();
+            role.view().userAuthority().ifPresent(_ -> usersChanged.run());
+        };
+        role.onLeaderChange(follow);
+        Runnable _ = role.state().watch((_, _, _) -> follow.run());
     }
 
     @Override

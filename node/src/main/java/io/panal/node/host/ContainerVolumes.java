@@ -4,6 +4,8 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.Volumes;
+import io.panal.core.access.Stacks;
+import io.panal.core.model.ContainerSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,6 +71,28 @@ public final class ContainerVolumes {
 
     Path dataRoot() {
         return volumes.dataRoot();
+    }
+
+    /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:
+    /// options can make that a directory of the host.
+    public void requireOwn(ContainerSpec.Mount mount) throws IOException {
+        Map<String, String> labels = mount.volumeOptions()
+                .map(ContainerSpec.Mount.VolumeOptions::labels)
+                .orElse(Map.of());
+        var wish = Volumes.Wish.of(mount.source(), mount.volumeOptions());
+        if (Volumes.isName(mount.source())
+                && !Stacks.of(labels).isEmpty()
+                && wish.isLocal()
+                && wish.options().isEmpty()) {
+            Volumes.Volume found = ensure(wish, labels);
+            if (!Stacks.of(found.labels()).equals(Stacks.of(labels))
+                    || !found.options().isEmpty()
+                    || found.isElsewhere()) {
+                throw ContainersException.invalid(
+                        "volume %s of this node is no plain volume of stack %s: only an administrator's service may mount it"
+                                .formatted(mount.source(), Stacks.of(labels)));
+            }
+        }
     }
 
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume

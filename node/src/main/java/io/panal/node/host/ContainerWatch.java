@@ -110,7 +110,8 @@ public final class ContainerWatch implements ContainerListener {
                 attributes,
                 container.plan().labels(),
                 "local",
-                at);
+                at,
+                "");
     }
 
     private void publishLater(EngineEvent event) {

@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param type container, image, network, volume, service, node, secret or config
 /// @param labels of a container; all its events share this map, which an image can make large
 /// @param scope local or swarm
+/// @param stack of an object of the swarm; otherwise empty
 public record EngineEvent(
         String type,
         String action,
@@ -20,14 +21,15 @@ public record EngineEvent(
         Map<String, String> own,
         Map<String, String> labels,
         String scope,
-        Instant at) {
+        Instant at,
+        String stack) {
     public EngineEvent {
         own = Map.copyOf(own);
     }
 
     /// An event about something without labels.
     public EngineEvent(String type, String action, String id, Map<String, String> own, String scope, Instant at) {
-        this(type, action, id, own, Map.of(), scope, at);
+        this(type, action, id, own, Map.of(), scope, at, "");
     }
 
     /// The labels, with the event's own attributes over them, ordered by name.
@@ -38,7 +40,15 @@ public record EngineEvent(
     }
 
     static EngineEvent of(ClusterEvent event) {
-        return new EngineEvent(event.type(), event.action(), event.id(), event.attributes(), "swarm", event.at());
+        return new EngineEvent(
+                event.type(),
+                event.action(),
+                event.id(),
+                event.attributes(),
+                Map.of(),
+                "swarm",
+                event.at(),
+                event.stack());
     }
 
     /// A prune event.

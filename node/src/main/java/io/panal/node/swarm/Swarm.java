@@ -9,6 +9,7 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
+import io.panal.http.access.Gate;
 import io.panal.kernel.time.Histogram;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Optional;
 /// [SwarmNode] implements it.
 ///
 /// An `HttpRefusal` contains the status and message for the user; other failures are answered with 500.
-public interface Swarm {
+public interface Swarm extends Gate.State {
     /// Creates keys and certificates.
     KeyMaker keys();
 
@@ -28,6 +29,7 @@ public interface Swarm {
     Standing standing();
 
     /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
+    @Override
     View view() throws IOException;
 
     /// Returns the state without asking other managers, if this node leads and a majority has stored a change
@@ -38,6 +40,7 @@ public interface Swarm {
     }
 
     /// Returns this node's own copy of the state, which may be old; empty on a worker and outside a swarm.
+    @Override
     Optional<View> copy();
 
     /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.

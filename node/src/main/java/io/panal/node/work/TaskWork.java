@@ -20,6 +20,7 @@ import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.TaskRequests;
 import io.panal.core.host.CreateContainer;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions.Hook;
@@ -34,6 +35,7 @@ import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
 import io.panal.node.usage.LoadReporter;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.keeper.VolumeKeeper;
@@ -72,6 +74,7 @@ public final class TaskWork implements AutoCloseable {
     private final WorkLimit runtime = new WorkLimit(CONTAINERS_AT_ONCE);
     private final NetworkWork network;
     private final TaskHooks hooks;
+    private final ContainerVolumes mounted;
     private final LoadReporter load;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
@@ -99,6 +102,7 @@ public final class TaskWork implements AutoCloseable {
         this.dataplane = dataplane;
         this.network = new NetworkWork(dataplane, networks, proxy);
         this.images = images;
+        this.mounted = host.volumes();
         this.volumes = volumes;
         this.files = new TaskFiles(here.run().resolve("files"));
         this.creation = new ContainerCreation(host);
@@ -263,6 +267,11 @@ public final class TaskWork implements AutoCloseable {
                     new TaskImage(TaskRequests.container(order).image(), order.registryAuth(), order.managerDigest()));
             Assignment hooked = withHookImages(order);
             volumes.await(order.volumes());
+            if (order.service().isConfined()) {
+                for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
+                    mounted.requireOwn(mount);
+                }
+            }
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);

@@ -12,6 +12,8 @@ import io.panal.core.store.View;
 import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.http.Router;
+import io.panal.http.access.AuditLog;
+import io.panal.http.access.Gate;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.cluster.ClusterCalls;
 import io.panal.node.engine.cluster.ManagerDigests;
@@ -146,7 +148,13 @@ class ClusterCallsTest {
                     throw new IOException("no registry has " + name);
                 }),
                 new ManagerDigests(_ -> Optional.empty()));
-        try (var server = new HttpServer(new Router(calls::otherwise)::handle, ClientLimits.standard(), Map.of());
+        var router = new Router(Router::notFound);
+        calls.routes(router);
+        var gate = new Gate(swarm, new AuditLog(directory));
+        try (var server = new HttpServer(
+                        exchange -> router.handle(exchange, gate::admitAdministrator),
+                        ClientLimits.standard(),
+                        Map.of());
                 var client = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {

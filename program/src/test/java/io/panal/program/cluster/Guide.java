@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 /// The script runs all blocks marked `sh` as written, in order and in one shell. The comment after a command may
 /// say what to expect: `refused:` means that it fails, `shows TEXT` that its output contains the text before long,
 /// and `once ...` that it succeeds before long. Other commands must succeed at once.
+/// A block with a `title` becomes the file of that name.
 final class Guide {
     private static final String PRELUDE = """
             set -eu
@@ -35,9 +36,19 @@ final class Guide {
         List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         script.add("cd '%s'".formatted(home));
         boolean isCode = false;
+        boolean isFile = false;
         for (String line : document) {
             if (line.startsWith("```")) {
                 isCode = line.equals("```sh");
+                if (isFile) {
+                    script.add("END_OF_FILE");
+                }
+                isFile = line.contains(" title=");
+                if (isFile) {
+                    script.add("cat >%s <<'END_OF_FILE'".formatted(line.replaceFirst(".* title=", "")));
+                }
+            } else if (isFile) {
+                script.add(adapted.apply(line));
             } else if (isCode && !line.isBlank()) {
                 script.addAll(told(adapted.apply(line)));
             }

@@ -66,6 +66,9 @@ final class Drawing {
         drawn.put("update", service.text("UpdateStatus.State"));
         drawn.put("updateMessage", service.text("UpdateStatus.Message"));
         drawn.put("updatedAt", service.text("UpdatedAt"));
+        if (service.has("UpdatedBy")) {
+            drawn.put("updatedBy", service.text("UpdatedBy"));
+        }
         drawn.put("canRollBack", service.has("PreviousSpec"));
         JsonObject container = service.tree("Spec.TaskTemplate.ContainerSpec");
         drawn.set("secrets", names(container.trees("Secrets").stream(), "SecretName"));

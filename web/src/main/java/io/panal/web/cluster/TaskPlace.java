@@ -24,7 +24,9 @@ public record TaskPlace(DaemonAddress engine, String container) {
                 throw new HttpRefusal(409, "the task is not running: it is " + found.text("Status.State"));
             }
             String node = found.text("NodeID");
-            return node.equals(engine.get("/info").text("Swarm.NodeID"))
+            // A manager of Panal passes requests on to other nodes.
+            return !OwnRights.read(manager).user().isEmpty()
+                            || node.equals(engine.get("/info").text("Swarm.NodeID"))
                     ? new TaskPlace(manager, container)
                     : new TaskPlace(engineOf(manager, engine.get("/nodes/" + node)), container);
         }

@@ -12,6 +12,7 @@ import io.panal.http.WebSocket;
 import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.Managers;
+import io.panal.web.cluster.OwnRights;
 import io.panal.web.cluster.TaskPlace;
 import io.panal.web.http.Guard;
 import io.panal.web.http.JsonRecords;
@@ -59,6 +60,7 @@ public final class DashboardServer implements Closeable {
         this.managers = new Managers(cluster::managers);
         this.watch = new ClusterWatch(managers);
         router.on("GET", "/api/cluster", this::about)
+                .on("GET", "/api/cluster/rights", this::rights)
                 .on("GET", "/api/cluster/live", this::live)
                 .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::terminal);
         new DashboardRoutes(access).add(router);
@@ -117,6 +119,10 @@ public final class DashboardServer implements Closeable {
         String name = String.join(
                 ", ", cluster.managers().stream().map(DaemonAddress::name).toList());
         JsonRecords.respond(call.exchange(), 200, Map.of("name", name, "readOnly", access.isReader(call)));
+    }
+
+    private void rights(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, OwnRights.read(managers.answering()));
     }
 
     private void live(Call call) throws IOException {

@@ -14,6 +14,8 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,4 +172,16 @@ public sealed interface Command {
             gone = List.copyOf(gone);
         }
     }
+
+    /// Creates or replaces a user.
+    ///
+    /// @param version of the record that it replaces; 0 for a new one
+    record PutUser(User user, long version) implements Command {}
+
+    /// Stores the authority; if there is one, only adds the hosts to it.
+    record PutUserAuthority(UserAuthority authority) implements Command {}
+
+    /// A command of a user who is no administrator. The leader judges it by the state that it would change.
+    @Since("0.2.0")
+    record OfUser(Id<User> user, Command command) implements Command {}
 }

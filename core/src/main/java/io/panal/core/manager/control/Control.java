@@ -35,6 +35,12 @@ public final class Control {
             case Command.HostGuest host -> GuestControl.host(host, turn);
             case Command.DropGuests drop -> GuestControl.drop(drop, turn);
             case Command.ChangeVolume change -> VolumeControl.apply(change, turn);
+            case Command.PutUser put -> UserControl.put(put, turn);
+            case Command.PutUserAuthority put -> UserControl.put(put, turn);
+            case Command.OfUser asked ->
+                UserControl.refusal(asked, turn, unclaimed)
+                        .<Answer>map(Answer.Denied::new)
+                        .orElseGet(() -> apply(asked.command(), turn, members, unclaimed));
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);

@@ -39,7 +39,10 @@ public final class Repetition {
                     Command.UpdateConfig _,
                     Command.RemoveConfig _,
                     Command.UpdateNode _,
+                    Command.PutUser _,
+                    Command.PutUserAuthority _,
                     Command.RemoveNode _ -> true;
+            case Command.OfUser asked -> isHarmless(asked.command());
             case Command.ChangeVolume(String _, VolumeRequest request) ->
                 switch (request) {
                     case VolumeRequest.Move _,
@@ -121,8 +124,16 @@ public final class Repetition {
                         now.configs(),
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
+            case Command.OfUser asked -> settled(asked.command(), last, now);
+            case Command.PutUser put ->
+                changed(
+                        last,
+                        now.users(),
+                        put.user().id(),
+                        found -> found.equals(put.user().stamped(found.meta())));
             case Command.HostGuest _,
                     Command.ChangeVolume _,
+                    Command.PutUserAuthority _,
                     Command.RebalanceServices _,
                     Command.DropGuests _,
                     Command.CreateCluster _,

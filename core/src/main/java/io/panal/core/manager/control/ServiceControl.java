@@ -47,7 +47,13 @@ final class ServiceControl {
     }
 
     private static Service deployed(Service service, Optional<Deployment> by, Turn turn) {
-        return by.map(own -> VolumeWriters.deployed(service, own, turn.view())).orElse(service);
+        boolean isConfined = service.deployment().filter(Deployment::isConfined).isPresent();
+        return by.map(own -> isConfined
+                        ? own.withAuthor(new Deployment.Author(
+                                own.author().map(Deployment.Author::name).orElse(""), true))
+                        : own)
+                .map(own -> VolumeWriters.deployed(service, own, turn.view()))
+                .orElse(service);
     }
 
     /// The names of volumes may contain the service's id, so they are checked last.

@@ -5,6 +5,7 @@ import io.panal.core.agent.Assignments;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -96,7 +97,10 @@ final class Orders {
                         task.serviceId(),
                         service.map(known -> known.spec().name())
                                 .orElse(task.serviceId().value()),
-                        service.map(known -> known.spec().labels()).orElse(Map.of())),
+                        service.map(known -> known.spec().labels()).orElse(Map.of()),
+                        service.flatMap(Service::deployment)
+                                .filter(Deployment::isConfined)
+                                .isPresent()),
                 revision.spec(),
                 common.preparation().of(task),
                 revision.hostPorts(),

@@ -1,16 +1,21 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.access.Operation;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
+import io.panal.core.api.ChangedFields;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.kernel.system.PortOwners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.formats.JsonBodies;
@@ -51,15 +56,23 @@ public final class ClusterCalls {
         return name.toString();
     }
 
-    /// Answers requests that no route of this host matches.
-    public void otherwise(Call call) throws IOException {
-        ApiRequest request = request(call, "");
-        if (ClusterApi.isClusters(request)) {
-            StockDeployments.note(call, this::freshName);
-            answer(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
-        } else {
+    public void routes(Router router) {
+        Stream.of(Operation.values())
+                .filter(own -> own.place() == Operation.Place.CLUSTER)
+                .forEach(own -> router.on(own.method(), own.pattern(), this::answer));
+    }
+
+    public void answer(Call call) throws IOException {
+        // With an escaped slash, the cluster would read another route than the gate has judged.
+        if (Caller.current()
+                .operation()
+                .flatMap(own -> own.match(own.method() + " " + call.path()))
+                .isEmpty()) {
             Router.notFound(call);
+            return;
         }
+        StockDeployments.note(call, this::freshName);
+        answer(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
     }
 
     /// Answers a request that may concern this host and the cluster.
@@ -70,7 +83,10 @@ public final class ClusterCalls {
     }
 
     private void answer(Call call, ApiRequest request) throws IOException {
-        Optional<View> busy = ClusterApi.isCreation(request) ? swarm.viewOfBusyLeader() : Optional.empty();
+        Optional<View> busy =
+                ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
+                        ? swarm.viewOfBusyLeader()
+                        : Optional.empty();
         Optional<ApiResult.Answered> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
             JsonBodies.answer(call, created.get());
@@ -94,7 +110,7 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Answer answer = submit(StockDeployments.added(submit.command(), call));
+        Answer answer = submit(StockDeployments.added(submit.command(), call), view);
         return ServiceBodies.hasLostItsName(request, completed, answer)
                 ? Optional.empty()
                 : Optional.of(submit.outcome(answer));
@@ -103,7 +119,8 @@ public final class ClusterCalls {
     private void answerFromNewestState(Call call, ApiRequest request) throws IOException {
         Standing asked = swarm.standing();
         boolean isManager = asked instanceof Standing.Manager;
-        View view = isManager ? swarm.view() : View.EMPTY;
+        Optional<View> confirmed = Caller.current().view();
+        View view = confirmed.isPresent() ? confirmed.get() : isManager ? swarm.view() : View.EMPTY;
         // Read the standing again: reading the view may have waited for a leader, which a manager that was just
         // unlocked does not know earlier.
         Standing standing = isManager ? swarm.standing() : asked;
@@ -111,12 +128,12 @@ public final class ClusterCalls {
         ApiRequest completed = isManager ? services.completed(request, view) : request;
         MovedTags.Followed followed =
                 tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
-        switch (api.handle(followed.request(), view, standing)) {
+        switch (api.handle(followed.request(), view, standing, Caller.current().sight())) {
             case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Answer answer = submit(StockDeployments.added(submit.command(), call));
+                Answer answer = submit(StockDeployments.added(submit.command(), call), view);
                 if (ServiceBodies.hasLostItsName(request, completed, answer)) {
                     answerFromNewestState(call, request);
                 } else {
@@ -127,14 +144,30 @@ public final class ClusterCalls {
         }
     }
 
-    private Answer submit(Command command) throws IOException {
+    private Answer submit(Command asked, View view) throws IOException {
+        Caller caller = Caller.current();
+        Command command = digests.added(asked);
         List<PortConfig> ports = List.of();
         if (command instanceof Command.CreateService create) {
             ports = create.spec().ports();
-        } else if (command instanceof Command.UpdateService update && !update.rollback()) {
-            ports = update.spec().ports();
+            command = create.withDeployment(signed(create.deployment(), view));
+        } else if (command instanceof Command.UpdateService update) {
+            ports = update.rollback() ? ports : update.spec().ports();
+            command = update.withDeployment(signed(update.deployment(), view));
         }
-        return warned(swarm.submit(digests.added(command)), takenPorts(ports));
+        caller.submits(ChangedFields.of(command, view));
+        Optional<User> user = caller.limited();
+        return warned(
+                swarm.submit(user.isPresent() ? new Command.OfUser(user.get().id(), command) : command),
+                takenPorts(ports));
+    }
+
+    private static Deployment signed(Optional<Deployment> given, View view) {
+        Deployment own = given.orElse(Deployment.NONE);
+        return view.userAuthority().isEmpty()
+                ? own
+                : own.withAuthor(new Deployment.Author(
+                        Caller.current().name(), Caller.current().limited().isPresent()));
     }
 
     /// Warns of ports of the routing mesh that other programs have on this node; the service looks healthy anyway.

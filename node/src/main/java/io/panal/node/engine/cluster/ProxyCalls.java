@@ -6,6 +6,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
@@ -41,6 +42,10 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         String asked = call.query().first("requests").orElse("0");
         if (!asked.matches("[0-9]{1,4}") || Integer.parseInt(asked) > NodeProxies.REQUESTS_MAX) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
+        }
+        if (!asked.equals("0") && Caller.current().limited().isPresent()) {
+            throw new HttpRefusal(
+                    403, "the access log has the requests of all stacks: only an administrator may read it");
         }
         View view = swarm.view();
         Map<String, String> cutOff = Problems.cutOff(view);

@@ -1,19 +1,27 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.consensus.link.ByteStream;
-import io.panal.core.api.Query;
+import io.panal.core.access.Operation;
+import io.panal.core.api.HostRequests;
+import io.panal.core.api.TaskNames;
+import io.panal.core.host.CreateExecution;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.User;
 import io.panal.core.store.View;
+import io.panal.http.Call;
 import io.panal.http.ClientGoneException;
 import io.panal.http.Duplex;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.http.ParsedResponse;
+import io.panal.http.access.Caller;
+import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.Swarm;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Lets clients of a manager use containers of tasks on other nodes: `docker exec`, `logs`, `top`, `stats`,
 /// `inspect`, `cp` and `attach`.
@@ -35,10 +41,7 @@ import java.util.regex.Pattern;
 /// Forwards the request to the task's node, and what [RelayedAnswer] allows of its answer to the client.
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
-    private static final Pattern ABOUT_CONTAINER = Pattern.compile(
-            "((?:/v[0-9.]+)?/containers/)([^/]+)(/(?:json|exec|logs|top|stats|archive|attach|resize|wait|changes|export))");
-    private static final Pattern ABOUT_COMMAND =
-            Pattern.compile("(?:/v[0-9.]+)?/exec/([0-9a-f]{64})/(?:start|resize|json)");
+
     private static final int COMMANDS_KEPT = 1000;
     private static final int PIECE_BYTES = 32 << 10;
 
@@ -64,25 +67,33 @@ public final class RemoteTasks {
     private record Destination(Id<Node> node, String container, String target) {}
 
     /// @param breakage why its streams were cut, if they were
-    private record Command(Id<Node> node, Optional<String> breakage) {}
+    private record Command(Id<Node> node, Optional<User> creator, Optional<String> breakage) {}
 
     /// Whether another node's request is about a task's container on this node; other requests are refused.
-    public boolean isAboutTask(Exchange exchange) {
-        Matcher container = ABOUT_CONTAINER.matcher(exchange.path());
-        return container.matches()
-                ? containers
-                        .find(container.group(2))
+    public boolean isAboutTask(Call call) {
+        return isOfTask()
+                && Optional.ofNullable(call.names().get("name"))
+                        .flatMap(containers::find)
                         .filter(own -> !own.isOfTask())
-                        .isEmpty()
-                : ABOUT_COMMAND.matcher(exchange.path()).matches();
+                        .isEmpty();
     }
 
-    /// Answers a request about a task's container on another node.
+    private static boolean isOfTask() {
+        return Caller.current()
+                .operation()
+                .filter(own -> own.place() == Operation.Place.TASK)
+                .isPresent();
+    }
+
+    /// Answers a request about a task's container on another node. That of a user who is no administrator always
+    /// goes to the node of the task that the gate has judged, even if that is this one.
     ///
     /// @return false if the request is about something else
     /// @throws HttpRefusal if the task's node does not answer
-    public boolean answer(Exchange exchange) throws IOException {
-        Optional<Destination> destination = destination(exchange);
+    public boolean answer(Call call) throws IOException {
+        Exchange exchange = call.exchange();
+        Optional<Destination> destination =
+                !isOfTask() ? Optional.empty() : call.names().containsKey("id") ? ofCommand(call) : ofContainer(call);
         if (destination.isEmpty()) {
             return false;
         }
@@ -91,14 +102,30 @@ public final class RemoteTasks {
                 && !exchange.query().isSet("follow")) {
             exchange.outlastInput();
         }
+        InputStream body = checkedBody(call);
         try (ByteStream stream = connect(there.node(), isInspection(exchange))) {
-            send(exchange, there.target(), stream);
-            relay(exchange, stream, there);
+            send(exchange, there.target(), body, stream);
+            relay(call, stream, there);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("context canceled");
         }
         return true;
+    }
+
+    private static InputStream checkedBody(Call call) throws IOException {
+        Optional<User> user = Caller.current().limited();
+        if (user.isEmpty() || !Caller.current().operation().equals(Optional.of(Operation.CONTAINER_EXEC))) {
+            return call.exchange().body();
+        }
+        String text = JsonBodies.text(call);
+        if (HostRequests.read(text, CreateExecution.class).body().privileged()) {
+            throw new HttpRefusal(
+                    403,
+                    "user %s may not use Privileged: only an administrator may"
+                            .formatted(user.get().name()));
+        }
+        return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static boolean isInspection(Exchange exchange) {
@@ -116,27 +143,34 @@ public final class RemoteTasks {
         }
     }
 
-    private Optional<Destination> destination(Exchange exchange) throws HttpRefusal {
-        Matcher command = ABOUT_COMMAND.matcher(exchange.path());
-        if (command.matches()) {
-            Optional<Command> known;
-            synchronized (commands) {
-                known = Optional.ofNullable(commands.get(command.group(1)));
-            }
-            // The client takes its status from this answer, and takes a command that still runs for a success.
-            Optional<String> breakage = known.flatMap(Command::breakage);
-            if (breakage.isPresent()) {
-                throw new HttpRefusal(503, breakage.get());
-            }
-            return known.map(own -> new Destination(own.node(), "", exchange.target()));
+    private Optional<Destination> ofCommand(Call call) throws HttpRefusal {
+        Optional<Command> known;
+        synchronized (commands) {
+            known = Optional.ofNullable(commands.get(call.name("id")));
         }
-        Matcher container = ABOUT_CONTAINER.matcher(exchange.path());
-        Optional<View> view = container.matches() ? swarm.copy() : Optional.empty();
-        if (view.isEmpty()) {
-            return Optional.empty();
+        Optional<User> user = Caller.current().limited();
+        if (user.isPresent() && !known.flatMap(Command::creator).equals(user)) {
+            throw new HttpRefusal(404, "No such exec instance: " + call.name("id"));
         }
-        String name = Query.decode(container.group(2));
-        if (containers.has(name)) {
+        // The client takes its status from this answer, and takes a command that still runs for a success.
+        Optional<String> breakage = known.flatMap(Command::breakage);
+        if (breakage.isPresent()) {
+            throw new HttpRefusal(503, breakage.get());
+        }
+        return known.map(own -> new Destination(own.node(), "", target(call, call.name("id"))));
+    }
+
+    private static String target(Call call, String id) {
+        return "/v" + call.version()
+                + Caller.current().operation().orElseThrow().path(id)
+                + call.exchange().target().substring(call.exchange().path().length());
+    }
+
+    private Optional<Destination> ofContainer(Call call) throws HttpRefusal {
+        Exchange exchange = call.exchange();
+        Optional<View> view = Caller.current().view().or(swarm::copy);
+        String name = call.name("name");
+        if (view.isEmpty() || (Caller.current().limited().isEmpty() && containers.has(name))) {
             return Optional.empty();
         }
         Optional<TaskNames.Found> task = TaskNames.find(view.get(), name);
@@ -151,17 +185,12 @@ public final class RemoteTasks {
                             .formatted(name, task.get().container()));
         }
         return task.map(found -> new Destination(
-                found.task().nodeId().orElseThrow(),
-                found.container(),
-                container.group(1)
-                        + found.container()
-                        + container.group(3)
-                        + exchange.target().substring(exchange.path().length())));
+                found.task().nodeId().orElseThrow(), found.container(), target(call, found.container())));
     }
 
     /// Sends the request with the container's id in place of its name. The body is sent in chunks, because its
     /// length may be unknown.
-    private static void send(Exchange exchange, String target, ByteStream stream)
+    private static void send(Exchange exchange, String target, InputStream body, ByteStream stream)
             throws IOException, InterruptedException {
         boolean isUpgrade = exchange.header("Upgrade").isPresent();
         boolean hasBody = exchange.header("Content-Length")
@@ -169,13 +198,14 @@ public final class RemoteTasks {
                         .isPresent()
                 || exchange.header("Transfer-Encoding").isPresent();
         var head = new StringBuilder("%s %s HTTP/1.1\r\nHost: docker\r\n".formatted(exchange.method(), target));
+        head.append("%s: %s\r\n".formatted(Caller.HEADER, Caller.current().name()));
         exchange.header("Content-Type").ifPresent(type -> head.append("Content-Type: %s\r\n".formatted(type)));
         exchange.header("Upgrade").ifPresent(protocol -> head.append("Upgrade: %s\r\n".formatted(protocol)));
         head.append("Connection: %s\r\n".formatted(isUpgrade ? "Upgrade, close" : "close"));
         head.append(hasBody ? "Transfer-Encoding: chunked\r\n\r\n" : "Content-Length: 0\r\n\r\n");
         stream.send(ascii(head.toString()));
         if (hasBody) {
-            InputStream body = exchange.body();
+
             for (byte[] piece = body.readNBytes(PIECE_BYTES); piece.length > 0; piece = body.readNBytes(PIECE_BYTES)) {
                 // One message for each chunk, because each message on a link has its own cost.
                 var chunk = new ByteArrayOutputStream();
@@ -192,13 +222,14 @@ public final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void relay(Exchange exchange, ByteStream stream, Destination there) throws IOException {
-        String action = exchange.path().substring(exchange.path().lastIndexOf('/') + 1);
+    private void relay(Call call, ByteStream stream, Destination there) throws IOException {
+        Exchange exchange = call.exchange();
+        String action = call.path().substring(call.path().lastIndexOf('/') + 1);
         try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
             var answer = new RelayedAnswer(response, action);
             Optional<byte[]> json = checked(answer, there);
             if (answer.isDuplex()) {
-                relayStreams(exchange, answer, stream, there.node());
+                relayStreams(call, answer, stream, there.node());
             } else if (json.isPresent()) {
                 exchange.respondJson(response.status(), json.get());
             } else {
@@ -208,7 +239,7 @@ public final class RemoteTasks {
         } catch (HttpRefusal | ClientGoneException | InterruptedIOException passed) {
             throw passed;
         } catch (IOException broken) {
-            throw new HttpRefusal(503, noteBreak(exchange, there.node(), broken));
+            throw new HttpRefusal(503, noteBreak(call, there.node(), broken));
         }
     }
 
@@ -238,8 +269,8 @@ public final class RemoteTasks {
         }
     }
 
-    private void relayStreams(Exchange exchange, RelayedAnswer answer, ByteStream stream, Id<Node> node)
-            throws IOException {
+    private void relayStreams(Call call, RelayedAnswer answer, ByteStream stream, Id<Node> node) throws IOException {
+        Exchange exchange = call.exchange();
         try (Duplex client = exchange.upgrade(answer.type())) {
             Thread input = startInput(
                     exchange, client, stream, exchange.header("Upgrade").isPresent());
@@ -248,7 +279,7 @@ public final class RemoteTasks {
             } catch (ClientGoneException | InterruptedIOException gone) {
                 throw gone;
             } catch (IOException | RuntimeException broken) {
-                String why = noteBreak(exchange, node, broken);
+                String why = noteBreak(call, node, broken);
                 // A terminal's stream cannot say it.
                 if (answer.type().equals(LogFrames.MULTIPLEXED)) {
                     new LogFrames(client.output(), false).fail(why);
@@ -268,7 +299,7 @@ public final class RemoteTasks {
         }
     }
 
-    private static Optional<byte[]> receive(ByteStream stream) throws IOException {
+    static Optional<byte[]> receive(ByteStream stream) throws IOException {
         try {
             return stream.receive();
         } catch (InterruptedException _) {
@@ -288,14 +319,13 @@ public final class RemoteTasks {
     }
 
     /// @return the message for the client
-    private String noteBreak(Exchange exchange, Id<Node> node, Exception broken) {
+    private String noteBreak(Call call, Id<Node> node, Exception broken) {
         String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
                 .formatted(node, broken.getMessage());
-        LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(exchange, why));
-        Matcher command = ABOUT_COMMAND.matcher(exchange.path());
-        if (command.matches() && exchange.path().endsWith("/start")) {
+        LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), why));
+        if (call.path().endsWith("/start")) {
             synchronized (commands) {
-                commands.put(command.group(1), new Command(node, Optional.of(why)));
+                commands.put(call.name("id"), new Command(node, Caller.current().limited(), Optional.of(why)));
             }
         }
         return why;
@@ -304,7 +334,7 @@ public final class RemoteTasks {
     /// A node that could name another node's command would get that command's input.
     private void remember(String id, Id<Node> node) throws IOException {
         synchronized (commands) {
-            if (commands.putIfAbsent(id, new Command(node, Optional.empty())) != null) {
+            if (commands.putIfAbsent(id, new Command(node, Caller.current().limited(), Optional.empty())) != null) {
                 throw new IOException("it named a command that exists already");
             }
         }

@@ -1,11 +1,16 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.api.Lookup;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
+import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.health.Diagnosis;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.usage.SwarmUsage;
@@ -49,8 +54,19 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
                                 .map(name -> Lookup.service(state, name).id().value())
                                 .orElse(""),
                         call.query().text("stack")));
+        UsageReport.Question question = subject.question();
+        String stack = question.service().isEmpty()
+                ? question.stack()
+                : Stacks.of(state.services().require(new Id<>(question.service())), state);
+        if (!question.equals(UsageReport.Question.HOST)
+                && Caller.current()
+                        .limited()
+                        .filter(user -> !user.rights().views(stack))
+                        .isPresent()) {
+            throw new HttpRefusal(404, "no such service or stack");
+        }
         try {
-            call.exchange().respondJson(200, usage.of(state, subject));
+            JsonBodies.json(call, 200, Codec.JSON.parse(usage.of(state, subject)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");

@@ -9,6 +9,7 @@ import io.panal.core.codec.Codec;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.http.access.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Spliterators;
+import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,7 +40,8 @@ public final class JsonBodies {
     }
 
     public static void json(Call call, int status, Object value) throws IOException {
-        byte[] json = Codec.JSON.write(value);
+        byte[] json = Codec.JSON.write(
+                status >= 300 ? value : Caller.shown(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         call.exchange().respondJson(status, line);
@@ -58,7 +62,10 @@ public final class JsonBodies {
 
     /// Answers with an array. Sends a long one while its elements are created, as fast as the client reads.
     @SuppressWarnings("ThreadPriorityCheck") // yielding is defined for virtual threads
-    public static void list(Call call, Iterator<? extends JsonNode> elements) throws IOException {
+    public static void list(Call call, Iterator<? extends JsonNode> all) throws IOException {
+        Iterator<? extends JsonNode> elements = StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, 0), false)
+                .filter(element -> Caller.shown(element).isPresent())
+                .iterator();
         var first = new ByteArrayOutputStream();
         first.write('[');
         while (elements.hasNext() && first.size() < BUFFERED_BYTES) {

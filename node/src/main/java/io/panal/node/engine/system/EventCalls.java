@@ -6,6 +6,7 @@ import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.node.engine.formats.Times;
 import io.panal.node.host.EngineEvent;
 import io.panal.node.host.EventFeed;
@@ -63,7 +64,10 @@ public final class EventCalls {
                 OutputStream out = call.exchange().stream(200, form(call))) {
             pass(
                     listener,
-                    event -> fits(event, filters) && isKnown(event, call.version()),
+                    event -> Caller.current().sight().stream()
+                                    .allMatch(sight -> sight.seesEvent(event.type(), event.stack()))
+                            && fits(event, filters)
+                            && isKnown(event, call.version()),
                     until,
                     new Lines(call, out));
         } catch (InterruptedException interrupted) {

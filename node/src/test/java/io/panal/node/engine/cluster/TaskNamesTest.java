@@ -5,6 +5,7 @@ import static io.panal.node.engine.cluster.PlacedTasks.VIEW;
 import static io.panal.node.engine.cluster.PlacedTasks.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.api.TaskNames;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.Batch;

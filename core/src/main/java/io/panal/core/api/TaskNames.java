@@ -1,4 +1,4 @@
-package io.panal.node.engine.cluster;
+package io.panal.core.api;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 /// Finds a task with a container anywhere in the swarm by the name that a user gives.
 ///
 /// Accepts the names that `docker service ps` and `docker ps` show: `web.2`, `web.2.TASK`, for global services
-/// `web.NODE` and `web.NODE.TASK`, the task's id, or the container's. Ids may be shortened, as `docker` shows them.
-final class TaskNames {
+/// `web.NODE` and `web.NODE.TASK`, the task's id, or the container's. Ids may be shortened, as `docker` shows
+/// them.
+public final class TaskNames {
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
     private static final int SHORTEST_ID = 12;
     private static final int WHOLE_ID = 64;
@@ -29,9 +30,9 @@ final class TaskNames {
     private TaskNames() {}
 
     /// A task and the id of its container.
-    record Found(Task task, String container) {}
+    public record Found(Task task, String container) {}
 
-    static Optional<Found> find(View view, String name) {
+    public static Optional<Found> find(View view, String name) {
         List<String> parts = List.of(name.split("\\.", -1));
         return parts.size() == 1 ? byId(view, name) : byName(view, parts);
     }

@@ -1,0 +1,306 @@
+package io.panal.cli.user;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OneByOne;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.ListKind;
+import io.panal.client.engine.DockerContexts;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.text.Durations;
+import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The commands behind `user`, and `whoami`.
+public final class UserCommands {
+    private static final List<String> NAMES = List.of("add", "ls", "rm", "update");
+    private static final int USUAL_TASKS = 100;
+    private static final ListKind LISTING = new ListKind(
+            "*user.userContext",
+            "table {{.Name}}\t{{.Roles}}\t{{.Grants}}\t{{.Key}}\t{{.Expires}}",
+            Map.of("Name", "NAME", "Roles", "ROLES", "Grants", "GRANTS", "Key", "KEY", "Expires", "EXPIRES"));
+
+    /// A list of a user's rights.
+    private record Right(String flag, String member, String help) {
+        JsonObject in(JsonObject rights) {
+            return ROLES.contains(this) ? rights : rights.make("Grants");
+        }
+    }
+
+    private static final List<Right> ROLES = List.of(
+            new Right("deploy", "Deploy", "Stacks that the user may change and enter"),
+            new Right("view", "View", "Stacks whose state and logs the user may see"));
+    private static final List<Right> GRANTS = List.of(
+            new Right("names", "Names", "Host names for routes, such as '*.shop.example.com'"),
+            new Right("ports", "Ports", "Ports that services may publish"),
+            new Right("networks", "Networks", "Networks outside the stacks that services may join"),
+            new Right("secrets", "Secrets", "Secrets outside the stacks that services may read"),
+            new Right("backup-to", "Repositories", "Secrets of repositories to which volumes may be saved"));
+    private static final List<Right> RIGHTS =
+            Stream.concat(ROLES.stream(), GRANTS.stream()).toList();
+
+    private static final String OPTIONS = """
+            --address string   Name or address under which the user reaches a manager (default this manager's address)
+            --admin   Allow everything; that is root on every node
+            --cert string   Enrol the key of this certificate (PEM); the file then has no key
+            --expires string   How long the key is valid, such as 12h or 365d (default 90d)
+            --max-tasks uint   Most tasks of each stack (default 100)
+            """;
+
+    private UserCommands() {}
+
+    public static Subcommand group() {
+        return new Subcommand.Group("panal user", "Manage who may use the swarm", NAMES, UserCommands::find);
+    }
+
+    public static Subcommand whoami() {
+        return new Subcommand.Leaf(
+                CommandUsage.of(
+                        "panal whoami",
+                        "[OPTIONS]",
+                        "Show as whom the swarm knows you, and what you may do",
+                        CommandUsage.TABLE_FORMAT,
+                        CommandUsage.Arity.NONE),
+                (arguments, session) ->
+                        print(List.of(session.engine().get("/panal/whoami")), arguments.text("format"), session));
+    }
+
+    private static String options(boolean isUpdate) {
+        Stream<String> lists = RIGHTS.stream()
+                .flatMap(right -> Stream.of(
+                                "--%s list   %s%s"
+                                        .formatted(right.flag(), right.help(), isUpdate ? "; adds to them" : ""),
+                                "--%s-rm list   Remove from these".formatted(right.flag()))
+                        .limit(isUpdate ? 2 : 1));
+        return Stream.concat(
+                        lists,
+                        (OPTIONS
+                                        + (isUpdate
+                                                ? "--new-key   Replace the key, and print a new file for `docker context import`"
+                                                : ""))
+                                .lines())
+                .sorted()
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private static Optional<Subcommand> find(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "add" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal user add",
+                                        "[OPTIONS] NAME >FILE",
+                                        "Add a user, and print a file for `docker context import`",
+                                        options(false),
+                                        CommandUsage.Arity.ONE),
+                                UserCommands::add);
+                    case "update" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal user update",
+                                        "[OPTIONS] NAME",
+                                        "Change a user's rights or key; that ends the user's open streams",
+                                        options(true),
+                                        CommandUsage.Arity.ONE),
+                                UserCommands::update);
+                    case "ls", "list" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal user ls",
+                                        "[OPTIONS]",
+                                        "List users",
+                                        CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
+                                        CommandUsage.Arity.NONE),
+                                (arguments, session) -> print(
+                                        session.engine().list("/panal/users"),
+                                        arguments.isOn("quiet") ? "{{.Name}}" : arguments.text("format"),
+                                        session));
+                    case "rm", "remove" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal user rm",
+                                        "NAME [NAME...]",
+                                        "Remove users; their services go on",
+                                        "",
+                                        CommandUsage.Arity.SOME),
+                                (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
+                                    session.engine()
+                                            .delete(RequestPath.of("/panal/users/", each)
+                                                    .toString());
+                                    session.out().println(each);
+                                }));
+                    default -> null;
+                });
+    }
+
+    private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
+        if (!arguments.isOn("admin") && ROLES.stream().noneMatch(role -> arguments.has(role.flag()))) {
+            throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
+        }
+        JsonObject user = JsonObject.empty();
+        grant(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
+        storeWithNewKey(arguments, session, user, RequestPath.of("/panal/users/", arguments.operand(0), "/create"));
+        return 0;
+    }
+
+    private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        JsonObject user =
+                session.engine().get(RequestPath.of("/panal/users/", name).toString());
+        RequestPath path =
+                RequestPath.of("/panal/users/", name, "/update").with("version", user.number("Version.Index"));
+        user.map().keySet().retainAll(List.of("Rights", "Key"));
+        for (Right right : RIGHTS) {
+            List<String> kept = new ArrayList<>(right.in(user.tree("Rights")).texts(right.member()));
+            for (String gone : words(arguments, right.flag() + "-rm")) {
+                if (!kept.remove(gone)) {
+                    throw CommandFailure.because(
+                            "user %s has no %s in --%s: see `panal user ls`".formatted(name, gone, right.flag()));
+                }
+            }
+            right.in(user.tree("Rights")).put(right.member(), kept);
+        }
+        grant(arguments, user.tree("Rights"));
+        if (arguments.isOn("new-key") || arguments.has("cert")) {
+            storeWithNewKey(arguments, session, user, path);
+            return 0;
+        }
+        if (arguments.has("address")) {
+            throw CommandFailure.because("the address is in the user's file: add --new-key");
+        }
+        if (arguments.has("expires")) {
+            user.tree("Key").put("ExpiresAt", expiry(arguments, session).toString());
+        }
+        session.engine().post(path.toString(), user.map());
+        session.out().println(name);
+        return 0;
+    }
+
+    private static List<String> words(Arguments arguments, String flag) {
+        return arguments.all(flag).stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .toList();
+    }
+
+    private static void grant(Arguments arguments, JsonObject rights) {
+        for (Right right : RIGHTS) {
+            right.in(rights)
+                    .put(
+                            right.member(),
+                            Stream.concat(
+                                            right.in(rights).texts(right.member()).stream(),
+                                            words(arguments, right.flag()).stream())
+                                    .distinct()
+                                    .toList());
+        }
+        if (arguments.has("admin")) {
+            rights.put("Admin", arguments.isOn("admin"));
+        }
+        if (arguments.has("max-tasks")) {
+            rights.put("Tasks", Long.parseLong(arguments.text("max-tasks")));
+        }
+    }
+
+    private static Instant expiry(Arguments arguments, Session session) throws CommandFailure {
+        String text = arguments.text("expires", "90d");
+        return session.now()
+                .plus(Durations.parseWithDays(text)
+                        .filter(Duration::isPositive)
+                        .orElseThrow(() -> arguments.invalid("expires", text, "write a time such as 12h or 365d")))
+                .truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static void storeWithNewKey(Arguments arguments, Session session, JsonObject user, RequestPath path)
+            throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        if (session.isTerminal()) {
+            throw CommandFailure.because("this prints a zip file with the user's key: add >%s.zip".formatted(name));
+        }
+        Instant end = expiry(arguments, session);
+        Map<String, String> files = new TreeMap<>();
+        if (arguments.has("cert")) {
+            if (!Files.isReadable(Path.of(arguments.text("cert")))) {
+                throw arguments.invalid("cert", arguments.text("cert"), "cannot read this file");
+            }
+            files.put("cert.pem", Pem.text(Pem.certificates(Path.of(arguments.text("cert")))));
+        } else {
+            // The swarm decides when a key ends, and can put that off.
+            var own = Certificates.client(name, Certificates.NEVER);
+            files.putAll(Map.of("cert.pem", Pem.text(own.chain()), "key.pem", Pem.text(own.key())));
+        }
+        user.make("Key")
+                .put("ExpiresAt", end.toString())
+                .put(
+                        "Fingerprint",
+                        Certificates.fingerprint(Pem.certificates(files.getOrDefault("cert.pem", ""))
+                                .getFirst()));
+        JsonObject port = session.engine()
+                .post(
+                        RequestPath.of("/panal/users/open")
+                                .with("host", arguments.text("address"))
+                                .toString(),
+                        null);
+        files.put("ca.pem", port.text("Certificate"));
+        session.engine().post(path.toString(), user.map());
+        session.out().write(DockerContexts.archive(name, port.text("Host"), files));
+        if (session.out().checkError()) {
+            throw CommandFailure.because(
+                    "the file could not be written: run `panal user update %s --new-key`".formatted(name));
+        }
+        session.err()
+                .printf(
+                        "User %1$s reaches the swarm at %2$s until %3$s. Keep the file secret, and import it:%n  docker context import %1$s FILE%n",
+                        name, port.text("Host"), end);
+    }
+
+    private static int print(List<JsonObject> users, String format, Session session) throws CommandFailure {
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        for (JsonObject user : users) {
+            JsonObject rights = user.tree("Rights");
+            String end = user.text("Key.ExpiresAt");
+            boolean isLimited =
+                    !rights.isTrue("Admin") && !rights.texts("Deploy").isEmpty();
+            rows.add(new HashMap<>(Map.of(
+                    "Name",
+                    user.text("Name"),
+                    "Roles",
+                    rights.isTrue("Admin") ? "admin" : shown(ROLES, rights),
+                    "Grants",
+                    isLimited ? (shown(GRANTS, rights) + " max-tasks=" + rights.number("Tasks")).strip() : "",
+                    "Key",
+                    "%.12s".formatted(user.text("Key.Fingerprint")),
+                    "Expires",
+                    end.isEmpty() || Instant.parse(end).isAfter(session.now()) ? end : "expired")));
+        }
+        session.out().print(LISTING.render(format, rows));
+        return 0;
+    }
+
+    private static String shown(List<Right> lists, JsonObject rights) {
+        return lists.stream()
+                .filter(right -> !right.in(rights).texts(right.member()).isEmpty())
+                .map(right ->
+                        right.flag() + "=" + String.join(",", right.in(rights).texts(right.member())))
+                .collect(Collectors.joining(" "));
+    }
+}

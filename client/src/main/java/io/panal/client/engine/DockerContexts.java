@@ -1,0 +1,86 @@
+package io.panal.client.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/// The docker client's contexts: a directory for each, named by the SHA-256 of its name (Docker 28.5).
+///
+/// @param configuration usually `~/.docker`
+public record DockerContexts(Path configuration) {
+    public static final String DEFAULT = "default";
+
+    /// What `docker context use` has chosen.
+    ///
+    /// @throws IOException also if the file is damaged, because a guess could hit another swarm
+    public String current() throws IOException {
+        Path file = configuration.resolve("config.json");
+        String name =
+                Files.isReadable(file) && Files.size(file) > 0 ? read(file).text("currentContext") : "";
+        return name.isEmpty() ? DEFAULT : name;
+    }
+
+    private static JsonObject read(Path file) throws IOException {
+        try {
+            return JsonObject.of(Json.read(Files.readAllBytes(file)));
+        } catch (IOException unread) {
+            throw new UnreachableException(
+                    "Failed to initialize: cannot read %s: %s".formatted(file, unread.getMessage()));
+        }
+    }
+
+    public DaemonAddress address(String name) throws IOException {
+        Path file = configuration.resolve("contexts", "meta", Hashes.hex(name), "meta.json");
+        if (!Files.exists(file)) {
+            throw new UnreachableException(
+                    "Failed to initialize: unable to resolve docker endpoint: context \"%s\": context not found: see `docker context ls`"
+                            .formatted(name));
+        }
+        JsonObject endpoint = read(file).tree("Endpoints.docker");
+        Path keys = configuration.resolve("contexts", "tls", Hashes.hex(name), "docker");
+        var tls = new DaemonAddress.Tls(
+                !endpoint.isTrue("SkipTLSVerify"),
+                keys.resolve("ca.pem"),
+                keys.resolve("cert.pem"),
+                keys.resolve("key.pem"));
+        return DaemonAddress.parse(
+                endpoint.text("Host"),
+                Optional.of(tls)
+                        .filter(_ ->
+                                !tls.verify() || Files.exists(tls.authority()) || Files.exists(tls.certificate())));
+    }
+
+    /// A zip file for `docker context import`.
+    ///
+    /// @param keys PEM, by the names `ca.pem`, `cert.pem` and `key.pem`
+    public static byte[] archive(String name, String host, Map<String, String> keys) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry("meta.json"));
+            zip.write(Json.compact(Map.of(
+                            "Name",
+                            name,
+                            "Metadata",
+                            Map.of(),
+                            "Endpoints",
+                            Map.of("docker", Map.of("Host", host, "SkipTLSVerify", false))))
+                    .getBytes(UTF_8));
+            for (var file : new TreeMap<>(keys).entrySet()) {
+                zip.putNextEntry(new ZipEntry("tls/docker/" + file.getKey()));
+                zip.write(file.getValue().getBytes(UTF_8));
+            }
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,153 @@
+package io.panal.core.access;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.ServiceExtensions;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// The fields and labels that a deployer may set, whoever it is. `AllowedFieldsTest` fails for a new one until it
+/// is here, or in that test's list of refused ones.
+final class AllowedFields {
+    /// A line has the path of a record, then its fields. [ServiceRights] checks those that name other objects.
+    static final Set<String> OF_SERVICE = paths("""
+            : Name Labels Mode
+            UpdateConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
+            RollbackConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
+            Networks: Target Aliases
+            EndpointSpec: Mode
+            EndpointSpec.Ports: Name Protocol TargetPort PublishedPort PublishMode
+            TaskTemplate: ForceUpdate Runtime
+            TaskTemplate.Networks: Target Aliases
+            TaskTemplate.LogDriver: Name Options
+            TaskTemplate.Resources: SwapBytes MemorySwappiness
+            TaskTemplate.Resources.Limits: NanoCPUs MemoryBytes Pids
+            TaskTemplate.Resources.Reservations: NanoCPUs MemoryBytes
+            TaskTemplate.RestartPolicy: Condition Delay MaxAttempts Window
+            TaskTemplate.Placement: Constraints MaxReplicas Preferences.Spread.SpreadDescriptor Platforms.Architecture Platforms.OS
+            TaskTemplate.ContainerSpec: Image Labels Command Args Hostname Env Dir User Groups Init StopSignal TTY OpenStdin ReadOnly
+            TaskTemplate.ContainerSpec: StopGracePeriod Hosts Isolation Sysctls CapabilityAdd CapabilityDrop OomScoreAdj
+            TaskTemplate.ContainerSpec.Privileges: NoNewPrivileges Seccomp.Mode AppArmor.Mode
+            TaskTemplate.ContainerSpec.Mounts: Type Source Target ReadOnly Consistency ImageOptions.Subpath
+            TaskTemplate.ContainerSpec.Mounts.VolumeOptions: NoCopy Labels Subpath DriverConfig.Name
+            TaskTemplate.ContainerSpec.Mounts.TmpfsOptions: SizeBytes Mode Options
+            TaskTemplate.ContainerSpec.Healthcheck: Test Interval Timeout StartPeriod StartInterval Retries
+            TaskTemplate.ContainerSpec.DNSConfig: Nameservers Search Options
+            TaskTemplate.ContainerSpec.Secrets: SecretID SecretName File.Name File.UID File.GID File.Mode
+            TaskTemplate.ContainerSpec.Configs: ConfigID ConfigName File.Name File.UID File.GID File.Mode
+            TaskTemplate.ContainerSpec.Ulimits: Name Hard Soft
+            """);
+
+    /// What the labels `io.panal.hooks` and `io.panal.host` hold.
+    static final Set<String> OF_EXTENSIONS = paths("""
+            Host: ShmSize
+            Hooks.pre_start: command user working_dir environment image per_replica
+            Hooks.post_start: command user working_dir environment image per_replica
+            Hooks.pre_stop: command user working_dir environment image per_replica
+            """);
+
+    static final Set<String> OF_NETWORK =
+            paths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
+
+    /// By the end of a path: what its values, or the keys of its map, must match. The capabilities are Docker's
+    /// default ones without `NET_RAW`, and the sysctls those that Kubernetes calls safe.
+    private static final Map<String, Pattern> VALUES = patterns("""
+            .Mounts.Type volume|tmpfs|image
+            .DriverConfig.Name local
+            .TmpfsOptions.Options exec|noexec
+            .Seccomp.Mode default
+            .AppArmor.Mode default
+            .CapabilityAdd (?i)(CAP_)?(CHOWN|DAC_OVERRIDE|FSETID|FOWNER|MKNOD|SETGID|SETUID|SETFCAP|SETPCAP|NET_BIND_SERVICE|SYS_CHROOT|KILL|AUDIT_WRITE)
+            .Sysctls kernel.shm_rmid_forced|net.ipv4.(ip_local_(port_range|reserved_ports)|ip_unprivileged_port_start|ping_group_range|tcp_(syncookies|fin_timeout|keepalive_(time|intvl|probes)|[rw]mem))
+            .OomScoreAdj [0-9]+
+            .Ulimits.Name core|cpu|data|fsize|locks|nofile|nproc|rss|stack
+            .LogDriver.Name json-file|local|none
+            .LogDriver.Options max-size|max-file|compress|tag|mode|max-buffer-size
+            .TaskTemplate.Runtime container
+            .Isolation default
+            .IPAM.Driver default
+            """);
+
+    static final Pattern SERVICE_LABELS = Pattern.compile(
+            "depends-on|hooks|schedule|host|scale\\.(min|max|cpu|requests|idle|cooldown)"
+                    + "|https(\\.(certificate|allow|rate-limit|redirect-from|users|auth|auth\\.headers|strip-prefix|compress|(request|response)-header\\..*))?");
+    static final Pattern VOLUME_LABELS = Pattern.compile(
+            "volume\\.(pin|writers|move|flush)|backup\\.(to|schedule|timezone|by|dump|load|keep|verify|check)");
+    static final Pattern FILE_LABELS = Pattern.compile("version-of|copy-of|stack-file");
+    static final Pattern NO_LABELS = Pattern.compile("(?!)");
+
+    private AllowedFields() {}
+
+    private static Set<String> paths(String table) {
+        Set<String> paths = new LinkedHashSet<>();
+        table.lines()
+                .map(line -> line.split(": ", 2))
+                .forEach(line -> Stream.of(line[1].split(" "))
+                        .forEach(field -> paths.add((line[0].isEmpty() ? "." : "." + line[0] + ".") + field)));
+        return paths;
+    }
+
+    private static Map<String, Pattern> patterns(String table) {
+        Map<String, Pattern> patterns = new LinkedHashMap<>();
+        table.lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(line -> Stream.concat(OF_SERVICE.stream(), OF_NETWORK.stream())
+                        .filter(path -> path.endsWith(line[0]))
+                        .forEach(path -> patterns.put(path, Pattern.compile(line[1]))));
+        return patterns;
+    }
+
+    /// The first field that is set and not allowed, such as `TaskTemplate.ContainerSpec.Mounts.Type bind`.
+    static Optional<String> forbidden(Record spec, Set<String> allowed) {
+        return forbidden("", Codec.JSON.tree(spec), allowed).map(path -> path.substring(1));
+    }
+
+    private static Optional<String> forbidden(String path, JsonNode node, Set<String> allowed) {
+        if (allowed.contains(path)) {
+            return Optional.ofNullable(VALUES.get(path))
+                    .flatMap(pattern -> words(node)
+                            .filter(word ->
+                                    !word.isEmpty() && !pattern.matcher(word).matches())
+                            .findFirst())
+                    .map(word -> path + " " + word);
+        }
+        for (JsonNode element : node.isArray() ? node : List.<JsonNode>of()) {
+            Optional<String> found = forbidden(path, element, allowed);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        for (var member : node.properties()) {
+            Optional<String> found = forbidden(path + "." + member.getKey(), member.getValue(), allowed);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        boolean isSet = node.isString()
+                ? !node.asString().isEmpty()
+                : node.isBoolean() ? node.asBoolean() : node.isNumber() && node.asDouble() != 0;
+        return isSet ? Optional.of(path) : Optional.empty();
+    }
+
+    private static Stream<String> words(JsonNode node) {
+        return node.isObject()
+                ? node.propertyNames().stream()
+                : node.isArray() ? node.valueStream().flatMap(AllowedFields::words) : Stream.of(node.asString(""));
+    }
+
+    /// The first label of Panal that is not allowed.
+    static Optional<String> forbidden(Map<String, String> labels, Pattern allowed) {
+        return labels.keySet().stream()
+                .filter(label -> label.startsWith(ServiceExtensions.PREFIX)
+                        && !allowed.matcher(label.substring(ServiceExtensions.PREFIX.length()))
+                                .matches())
+                .findFirst()
+                .map("the label "::concat);
+    }
+}

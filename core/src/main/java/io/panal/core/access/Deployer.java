@@ -1,0 +1,279 @@
+package io.panal.core.access;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.User;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeSettings;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What a user who is no administrator may change. Each public method returns why it may not; empty if it may.
+public record Deployer(User user, View view) {
+    /// Of each stack, so that one user cannot fill the managers' memory or the pool of subnets.
+    private static final int NETWORKS_MAX = 20;
+    private static final int FILES_MAX = 500;
+    private static final int FILE_BYTES_MAX = 16 << 20;
+    private static final int SPEC_BYTES_MAX = 64 << 10;
+    private static final int VOLUMES_MAX = 200;
+
+    boolean owns(Stored<?> object) {
+        return user.rights().deploys(Stacks.of(object, view));
+    }
+
+    String onlyAdministrators(String what) {
+        return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(what, 300));
+    }
+
+    String grantable(String what, String option) {
+        return "user %1$s may not use %2$s: an administrator can grant it with `panal user update %1$s %3$s`"
+                .formatted(user.name(), Printable.line(what, 300), Printable.line(option, 300));
+    }
+
+    private Optional<String> ofStack(String stack) {
+        if (user.rights().deploys(stack)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                stack.isEmpty()
+                        ? onlyAdministrators("an object without the label " + Deployment.STACK)
+                                + ". `stack deploy` sets that label"
+                        : grantable("the role deploy in stack " + stack, "--deploy " + stack));
+    }
+
+    /// Changing, removing or entering an object as it is. A new image under an administrator's bind mount would
+    /// be root.
+    public Optional<String> ofUse(Stored<?> object) {
+        String stack = Stacks.of(object, view);
+        var rights = new ServiceRights(this, view, stack);
+        return ofStack(stack).or(() -> switch (object) {
+            case Service service ->
+                rights.refusal(service.spec())
+                        .map(why -> "service %s already has more than this user may give it: %s"
+                                .formatted(service.spec().name(), why));
+            case Task task -> ofTask(task, rights);
+            case Volume volume ->
+                view.servicesMounting(volume.name()).stream()
+                        .flatMap(own -> ofUse(own).stream())
+                        .findFirst();
+            case Secret secret ->
+                AllowedFields.forbidden(secret.spec().labels(), AllowedFields.FILE_LABELS)
+                        .map(this::onlyAdministrators);
+            case Stored<?> _ -> Optional.empty();
+        });
+    }
+
+    /// A task may be older than its service's spec.
+    private Optional<String> ofTask(Task task, ServiceRights rights) {
+        Optional<Service> service = view.services().find(task.serviceId());
+        if (service.isEmpty()) {
+            return Optional.of(onlyAdministrators("a task of a removed service"));
+        }
+        Revision revision = view.revisionOf(task);
+        var own = new ServiceSpec(
+                "",
+                Map.of(),
+                revision.spec(),
+                ServiceSpec.Mode.REPLICATED_ONCE,
+                Optional.empty(),
+                Optional.empty(),
+                task.networksAttachments().stream()
+                        .map(Task.Attachment::network)
+                        .filter(id -> !view.ingress().map(Network::id).equals(Optional.of(id)))
+                        .map(id -> new TaskSpec.NetworkTarget(id.value(), List.of(), Map.of()))
+                        .toList(),
+                Optional.empty());
+        return ofUse(service.get()).or(() -> rights.refusal(own)).or(() -> rights.extensions(revision.extensions()));
+    }
+
+    /// The stock client finds a stack's objects by their names, so nobody may take those of another stack.
+    private Optional<String> ofName(String name, Map<String, String> labels) {
+        String stack = Stacks.of(labels);
+        return ofStack(stack).or(() -> {
+            boolean isOwn = name.startsWith(stack + "_")
+                    && IntStream.range(stack.length() + 1, name.length())
+                            .filter(at -> name.charAt(at) == '_')
+                            .mapToObj(at -> name.substring(0, at))
+                            .allMatch(longer -> user.rights().deploys(longer) || !isStack(longer));
+            return isOwn
+                    ? Optional.empty()
+                    : Optional.of(onlyAdministrators("the Name " + name)
+                            + ". Names in this stack begin with %s_, and not with the name of another stack"
+                                    .formatted(stack));
+        });
+    }
+
+    private boolean isStack(String name) {
+        return !view.servicesOfStack(name).isEmpty()
+                || view.users().all().stream()
+                        .anyMatch(other ->
+                                !other.isRemoved() && other.rights().deploy().contains(name));
+    }
+
+    public Optional<String> ofNew(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
+        return ofName(spec.name(), spec.labels()).or(() -> ofResult(id, spec, unclaimed));
+    }
+
+    /// @param next also that of a rollback
+    public Optional<String> ofChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
+        return ofUse(service)
+                .or(() -> ofOwner(service, next.labels()))
+                .or(() -> ofResult(service.id(), next, unclaimed));
+    }
+
+    private Optional<String> ofOwner(Stored<?> object, Map<String, String> labels) {
+        return Stacks.of(labels).equals(Stacks.of(object, view))
+                ? Optional.empty()
+                : Optional.of(onlyAdministrators("another value in the label " + Deployment.STACK));
+    }
+
+    private Optional<String> ofResult(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
+        String stack = Stacks.of(spec.labels());
+        return ofSize(spec)
+                .or(() -> new ServiceRights(this, view, stack).refusal(spec))
+                .or(() -> ofCount(id, spec, stack))
+                .or(() -> VolumeUse.of(
+                                Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
+                                spec.taskTemplate(),
+                                1)
+                        .stream()
+                        .flatMap(use -> ofVolume(use, unclaimed).stream())
+                        .findFirst());
+    }
+
+    private Optional<String> ofSize(Object spec) {
+        return Codec.BINARY.write(spec).length > SPEC_BYTES_MAX
+                ? Optional.of(onlyAdministrators("a spec of more than %d KiB".formatted(SPEC_BYTES_MAX >> 10)))
+                : Optional.empty();
+    }
+
+    /// Pinning would make a volume the stack's own, and only its node knows whose it is now.
+    private Optional<String> ofVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
+        Collection<Service> mounting = view.servicesMounting(use.name());
+        if (view.volumeNamed(use.name()).isEmpty()
+                && mounting.stream().allMatch(own -> view.countOf(own.id()).running() == 0)) {
+            if (use.isPinned() && unclaimed.isKnown(use.name())) {
+                return Optional.of(onlyAdministrators(
+                        "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
+            }
+            if (inStack(view.volumes().all(), use.labels()).count() >= VOLUMES_MAX) {
+                return Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(VOLUMES_MAX)));
+            }
+        }
+        return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
+                ? ofName(use.name(), use.labels())
+                : mounting.stream().flatMap(own -> ofUse(own).stream()).findFirst();
+    }
+
+    private Optional<String> ofCount(Id<Service> id, ServiceSpec spec, String stack) {
+        long former = view.services().find(id).map(own -> tasks(own.spec())).orElse(0L);
+        long all = tasks(spec) <= former
+                ? 0
+                : tasks(spec)
+                        - former
+                        + view.servicesOfStack(stack).stream()
+                                .mapToLong(own -> tasks(own.spec()))
+                                .sum();
+        return all > user.rights().tasks()
+                ? Optional.of(grantable(
+                        "%d Replicas in stack %s, whose limit is %d"
+                                .formatted(all, stack, user.rights().tasks()),
+                        "--max-tasks " + all))
+                : Optional.empty();
+    }
+
+    private long tasks(ServiceSpec spec) {
+        long most = switch (spec.withScaledCount(Long.MAX_VALUE).mode()) {
+            case ServiceSpec.Mode.Replicated mode -> mode.count();
+            case ServiceSpec.Mode.ReplicatedJob job ->
+                Math.max(job.totalCompletions().orElse(1L), job.maxConcurrent().orElse(1L));
+            case ServiceSpec.Mode.Global _, ServiceSpec.Mode.GlobalJob _ ->
+                view.nodes().size();
+        };
+        return Math.clamp(most, 1, Integer.MAX_VALUE);
+    }
+
+    private <T extends Stored<T>> Stream<T> inStack(Collection<T> all, Map<String, String> labels) {
+        return all.stream().filter(own -> Stacks.of(own, view).equals(Stacks.of(labels)));
+    }
+
+    public Optional<String> ofNew(Network.NetworkSpec spec) {
+        return ofName(spec.name(), spec.labels())
+                .or(() -> ofSize(spec))
+                .or(() -> AllowedFields.forbidden(spec, AllowedFields.OF_NETWORK)
+                        .or(() -> AllowedFields.forbidden(spec.labels(), AllowedFields.NO_LABELS))
+                        .or(() -> Optional.of("another Driver than overlay")
+                                .filter(_ -> !spec.driver().equals("overlay")))
+                        .or(() -> spec.options().keySet().stream()
+                                .filter(key -> !key.equals("encrypted"))
+                                .findFirst()
+                                .map("Options "::concat))
+                        .or(() -> Optional.of("more than %d networks in a stack".formatted(NETWORKS_MAX))
+                                .filter(_ -> inStack(view.networks().all(), spec.labels())
+                                                .count()
+                                        >= NETWORKS_MAX))
+                        .map(this::onlyAdministrators));
+    }
+
+    /// A secret or a config.
+    public Optional<String> ofNewFile(String name, Map<String, String> labels, String data) {
+        var files = Stream.concat(
+                        inStack(view.secrets().all(), labels)
+                                .map(own -> own.spec().data()),
+                        inStack(view.configs().all(), labels)
+                                .map(own -> own.spec().data()))
+                .mapToLong(String::length)
+                .summaryStatistics();
+        boolean isTooMuch = files.getCount() >= FILES_MAX || files.getSum() + data.length() > FILE_BYTES_MAX;
+        return ofName(name, labels)
+                .or(() -> ofSize(labels))
+                .or(() -> AllowedFields.forbidden(labels, AllowedFields.FILE_LABELS)
+                        .or(() -> Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
+                                        .formatted(FILES_MAX, FILE_BYTES_MAX >> 20))
+                                .filter(_ -> isTooMuch))
+                        .or(() -> Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
+                                .filter(_ -> isRepository(name, Stacks.of(labels))))
+                        .map(this::onlyAdministrators));
+    }
+
+    /// A stack's secret takes the place of the one that a volume's label has meant so far.
+    private boolean isRepository(String name, String stack) {
+        Stream<Map<String, String>> mounted = view.servicesOfStack(stack).stream()
+                .flatMap(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
+                        .flatMap(spec -> VolumeUse.of(service, spec.taskTemplate(), 1).stream()))
+                .map(VolumeUse::labels);
+        return Stream.concat(mounted, view.volumes().all().stream().map(Volume::labels))
+                .anyMatch(labels -> {
+                    String named =
+                            labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip();
+                    return name.equals(named) || name.equals(Stacks.of(labels) + "_" + named);
+                });
+    }
+
+    /// New labels of a secret or a config.
+    public Optional<String> ofLabels(Stored<?> file, Map<String, String> labels) {
+        return ofUse(file)
+                .or(() -> ofOwner(file, labels))
+                .or(() -> ofSize(labels))
+                .or(() -> AllowedFields.forbidden(labels, AllowedFields.FILE_LABELS)
+                        .map(this::onlyAdministrators));
+    }
+}

@@ -1,0 +1,239 @@
+package io.panal.core.access;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
+import io.panal.core.model.Secret;
+import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TaskExtensions;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.User;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Judges the whole spec of a service for a deployer: at create, update and rollback, and before it enters a task.
+///
+/// @param stack the service's
+record ServiceRights(Deployer deployer, View view, String stack) {
+    private static final Pattern OF_KERNEL =
+            Pattern.compile("[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
+
+    /// @return why it is refused, with the field and who can grant it
+    Optional<String> refusal(ServiceSpec spec) {
+        return AllowedFields.forbidden(spec, AllowedFields.OF_SERVICE)
+                .or(() -> AllowedFields.forbidden(spec.labels(), AllowedFields.SERVICE_LABELS))
+                .or(() -> spec.extensions()
+                        .schedule()
+                        .filter(own -> own.whileItRuns() == ServiceExtensions.Overlap.ALLOW)
+                        .map(_ -> "a schedule whose runs overlap"))
+                .map(deployer::onlyAdministrators)
+                .or(() -> extensions(spec.extensions().ofTask()))
+                .or(() -> spec.taskTemplate().containerSpec().flatMap(this::container))
+                .or(() -> first(
+                        Stream.concat(spec.networks().stream(), spec.taskTemplate().networks().stream()),
+                        this::network))
+                .or(() -> first(spec.ports().stream(), this::port))
+                .or(() -> traefik(spec))
+                .or(() -> routes(spec))
+                .or(() -> first(
+                        spec.extensions().dependsOn().keySet().stream(), name -> service("io.panal.depends-on", name)));
+    }
+
+    private static <T> Optional<String> first(Stream<T> all, Function<T, Optional<String>> rule) {
+        return all.flatMap(each -> rule.apply(each).stream()).findFirst();
+    }
+
+    private User.Grants grants() {
+        return deployer.user().rights().grants();
+    }
+
+    Optional<String> extensions(Optional<TaskExtensions> wanted) {
+        return wanted.flatMap(own -> AllowedFields.forbidden(own, AllowedFields.OF_EXTENSIONS))
+                .map(field ->
+                        deployer.onlyAdministrators(field.replaceFirst("^H(\\w+)\\.", "the label io.panal.h$1 with ")));
+    }
+
+    private Optional<String> container(ContainerSpec spec) {
+        Stream<String> targets = Stream.concat(
+                spec.mounts().stream().map(ContainerSpec.Mount::target),
+                Stream.concat(
+                                spec.secrets().stream().map(ContainerSpec.SecretReference::file),
+                                spec.configs().stream().map(ContainerSpec.ConfigReference::file))
+                        .flatMap(Optional::stream)
+                        .map(ContainerSpec.FileTarget::name));
+        return AllowedFields.forbidden(spec.labels(), AllowedFields.NO_LABELS)
+                .or(() -> spec.labels().keySet().stream()
+                        .filter(ServiceRights::isOfTraefik)
+                        .findFirst())
+                .or(() -> Optional.of("another " + Deployment.STACK)
+                        .filter(_ -> !spec.labels()
+                                .getOrDefault(Deployment.STACK, stack)
+                                .equals(stack)))
+                .map(label -> label + " in ContainerSpec.Labels")
+                .or(() -> targets.filter(OF_KERNEL.asMatchPredicate())
+                        .findFirst()
+                        .map("a mount's or file's Target "::concat))
+                .map(deployer::onlyAdministrators)
+                .or(() -> first(spec.mounts().stream(), this::mount))
+                .or(() -> first(
+                        spec.secrets().stream().flatMap(own -> view.secrets().find(new Id<>(own.secretId())).stream()),
+                        own -> secret("ContainerSpec.Secrets", own)))
+                .or(() -> spec.configs().stream()
+                        .filter(own -> view.configs()
+                                .find(new Id<>(own.configId()))
+                                .filter(config -> !deployer.owns(config))
+                                .isPresent())
+                        .findFirst()
+                        .map(own -> deployer.onlyAdministrators(
+                                "another stack's config in ContainerSpec.Configs (%s)".formatted(own.configName()))));
+    }
+
+    private Optional<String> mount(ContainerSpec.Mount mount) {
+        Map<String, String> labels = mount.volumeOptions()
+                .map(ContainerSpec.Mount.VolumeOptions::labels)
+                .orElse(Map.of());
+        String name = mount.source();
+        if (mount.type().isEmpty() || (name + mount.target() + Stacks.of(labels)).contains("{{")) {
+            return Optional.of(deployer.onlyAdministrators("a template, or no Type, in ContainerSpec.Mounts"));
+        }
+        if (mount.volumeOptions()
+                .flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig)
+                .filter(driver -> !driver.options().isEmpty())
+                .isPresent()) {
+            return Optional.of(deployer.onlyAdministrators("Mounts.VolumeOptions.DriverConfig.Options"));
+        }
+        if (mount.type().equals("volume") && !name.isEmpty()) {
+            boolean isOwn = VolumeUse.isName(name)
+                    && name.startsWith(stack + "_")
+                    && Stacks.of(labels).equals(stack)
+                    && view.volumeNamed(name).stream().allMatch(deployer::owns)
+                    && view.servicesMounting(name).stream().allMatch(deployer::owns);
+            if (!isOwn) {
+                return Optional.of(deployer.onlyAdministrators("volume %s in ContainerSpec.Mounts".formatted(name))
+                        + ". A stack's own volume is named %1$s_..., is mounted with the label %2$s=%1$s, and by no other stack"
+                                .formatted(stack, Deployment.STACK));
+            }
+        }
+        return AllowedFields.forbidden(labels, AllowedFields.VOLUME_LABELS)
+                .map(deployer::onlyAdministrators)
+                .or(() -> Optional.ofNullable(labels.get(VolumeSettings.REPOSITORY))
+                        .flatMap(this::repository));
+    }
+
+    /// A deployer's own repository could be a directory of the host.
+    private Optional<String> repository(String name) {
+        String field = "repository %s in the label %s".formatted(name, VolumeSettings.REPOSITORY);
+        if (secretsCalled(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
+            return Optional.of(deployer.onlyAdministrators("a stack's secret as " + field));
+        }
+        return grants().repositories().contains(name)
+                ? Optional.empty()
+                : Optional.of(deployer.grantable(field, "--backup-to " + name));
+    }
+
+    /// Both meanings of a name in a label, because the second holds once the first is removed.
+    private Stream<Secret> secretsCalled(String name) {
+        return Stream.of(stack + "_" + name, name).flatMap(each -> view.secretNamed(each).stream());
+    }
+
+    private Optional<String> secret(String field, Secret secret) {
+        String name = secret.spec().name();
+        return deployer.owns(secret) || grants().secrets().contains(name)
+                ? Optional.empty()
+                : Optional.of(deployer.grantable("secret %s in %s".formatted(name, field), "--secrets " + name));
+    }
+
+    private Optional<String> network(TaskSpec.NetworkTarget wanted) {
+        Optional<Network> found =
+                view.networks().find(new Id<>(wanted.target())).or(() -> view.networkNamed(wanted.target()));
+        String name = found.map(own -> own.spec().name()).orElse(wanted.target());
+        String field = "network %s in Networks".formatted(name);
+        if (found.filter(own -> !own.isOfNode() && !own.isPredefined()).isEmpty()) {
+            return Optional.of(deployer.onlyAdministrators(field));
+        }
+        return deployer.owns(found.get()) || grants().networks().contains(name)
+                ? Optional.empty()
+                : Optional.of(deployer.grantable(field, "--networks " + name));
+    }
+
+    private Optional<String> port(PortConfig port) {
+        String number = Integer.toString(port.publishedPort());
+        if (port.publishedPort() == 0) {
+            return Optional.of(deployer.onlyAdministrators("EndpointSpec.Ports without a PublishedPort"));
+        }
+        return grants().ports().contains(number)
+                ? Optional.empty()
+                : Optional.of(
+                        deployer.grantable("port %s in EndpointSpec.Ports".formatted(number), "--ports " + number));
+    }
+
+    private static boolean isOfTraefik(String label) {
+        return label.toLowerCase(Locale.ROOT).startsWith("traefik.");
+    }
+
+    /// These count whether or not the swarm reads them now. All services share the names of middlewares.
+    private Optional<String> traefik(ServiceSpec spec) {
+        long rules = spec.labels().keySet().stream()
+                .filter(label ->
+                        isOfTraefik(label) && label.toLowerCase(Locale.ROOT).endsWith(".rule"))
+                .count();
+        if (rules > spec.routeClaim().routers().size()) {
+            return Optional.of(
+                    deployer.onlyAdministrators("a rule in Traefik's labels from which Panal takes no route"));
+        }
+        return RouteLink.DEFINES
+                .namesOf(spec)
+                .filter(name -> !name.replace('-', '_').startsWith(stack.replace('-', '_') + "_")
+                        || !view.servicesLinked(RouteLink.DEFINES, name).stream()
+                                .allMatch(deployer::owns))
+                .findFirst()
+                .map(name -> deployer.onlyAdministrators("the middleware %s in Traefik's labels".formatted(name))
+                        + ". A stack's own are named %s-...".formatted(stack));
+    }
+
+    private Optional<String> routes(ServiceSpec spec) {
+        RouteClaim claim = spec.routeClaim();
+        return Stream.concat(
+                        claim.routes().stream(), claim.routers().stream().flatMap(router -> router.routes().stream()))
+                .map(Route::host)
+                .filter(host -> !grants().hasName(host))
+                .findFirst()
+                .map(host -> deployer.grantable(
+                        "the host name %s in %s"
+                                .formatted(host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Route.LABEL),
+                        "--names '%s'".formatted(host)))
+                .or(() -> first(
+                        Route.SECRET_LABELS.stream(),
+                        label -> first(
+                                Stream.ofNullable(spec.labels().get(label)).flatMap(this::secretsCalled),
+                                own -> secret("the label " + label, own))))
+                .or(() -> first(RouteLink.ASKS.namesOf(spec), name -> service(Route.LABEL + ".auth", name)));
+    }
+
+    /// It may not exist yet, so its name must not be one that another stack could take.
+    private Optional<String> service(String label, String name) {
+        boolean isOwn = (name.startsWith(stack + "_")
+                        || !name.contains("_")
+                        || view.serviceNamed(name).isPresent())
+                && Stream.of(stack + "_" + name, name)
+                        .flatMap(each -> view.serviceNamed(each).stream())
+                        .allMatch(deployer::owns);
+        return isOwn
+                ? Optional.empty()
+                : Optional.of(deployer.onlyAdministrators(
+                        "another stack's service %s in the label %s".formatted(name, label)));
+    }
+}

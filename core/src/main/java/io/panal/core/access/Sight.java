@@ -1,0 +1,174 @@
+package io.panal.core.access;
+
+import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Stored;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What a user who is no administrator sees of the swarm.
+public record Sight(User.Rights rights, View view) {
+    private static final List<String> OF_INFO = List.of(
+            "ID",
+            "Name",
+            "ServerVersion",
+            "OSType",
+            "Architecture",
+            "NCPU",
+            "MemTotal",
+            "SystemTime",
+            "IndexServerAddress",
+            "DefaultRuntime",
+            "Swarm");
+
+    public boolean sees(Stored<?> object) {
+        String stack = Stacks.of(object, view);
+        return switch (object) {
+            case Node _ -> true;
+            case Secret secret ->
+                rights.deploys(stack)
+                        || rights.grants().secrets().contains(secret.spec().name());
+            case Config _ -> rights.deploys(stack);
+            case Network network ->
+                rights.views(stack)
+                        || network.isPredefined()
+                        || network.spec().ingress()
+                        || rights.grants().networks().contains(network.spec().name());
+            case Stored<?> _ -> rights.views(stack);
+        };
+    }
+
+    /// @param stack of the event's object
+    public boolean seesEvent(String type, String stack) {
+        return switch (type) {
+            case "node" -> true;
+            case "service", "task", "network" -> rights.views(stack);
+            default -> rights.deploys(stack);
+        };
+    }
+
+    private boolean sees(String kind, String id) {
+        return !id.isEmpty() && view.find(kind, id).filter(this::sees).isPresent();
+    }
+
+    /// Trims a successful answer, or one element of a list, in place.
+    ///
+    /// @return whether the user may have it then
+    public boolean shows(Operation operation, JsonNode answer) {
+        if (answer instanceof ArrayNode list) {
+            list.removeIf(element -> !shows(operation, element));
+            return true;
+        }
+        ObjectNode json = (ObjectNode) answer;
+        switch (operation) {
+            case SERVICE_LIST,
+                    SERVICE_INSPECT,
+                    TASK_LIST,
+                    TASK_INSPECT,
+                    SECRET_LIST,
+                    SECRET_INSPECT,
+                    CONFIG_LIST,
+                    CONFIG_INSPECT,
+                    NETWORK_LIST,
+                    NETWORK_INSPECT,
+                    VOLUME_LIST,
+                    VOLUME_INSPECT -> {
+                var object = view.find(
+                                operation.subject().name().toLowerCase(Locale.ROOT),
+                                json.path(json.has("ID") ? "ID" : "Id").asString())
+                        .filter(this::sees);
+                object.filter(own -> !rights.deploys(Stacks.of(own, view))).ifPresent(_ -> withoutValues(json));
+                return object.isPresent();
+            }
+            case ROUTE_LIST -> {
+                return view.serviceNamed(json.path("Service").asString(""))
+                        .filter(this::sees)
+                        .isPresent();
+            }
+            case CONTAINER_LIST -> {
+                return isOwnContainer(json);
+            }
+            case ROUTE_PROXIES -> json.retain("Hostname", "Problem");
+            // A condition may name the task of another stack.
+            case NODE_LIST, NODE_INSPECT ->
+                json.retain("ID", "Version", "CreatedAt", "UpdatedAt", "Spec", "Description", "Status", "ManagerStatus")
+                        .withObjectProperty("Status")
+                        .retain("State", "Addr");
+            case SWARM_INSPECT ->
+                json.retain("ID", "Version", "CreatedAt", "UpdatedAt", "Spec")
+                        .withObjectProperty("Spec")
+                        .retain("Name", "Labels")
+                        .withObjectProperty("Labels")
+                        .retain("io.panal.allow");
+            case SYSTEM_INFO ->
+                shows(
+                        Operation.SWARM_INSPECT,
+                        json.retain(OF_INFO).withObjectProperty("Swarm").withObjectProperty("Cluster"));
+            case SYSTEM_PROBLEMS ->
+                json.withArrayProperty("Problems").removeIf(problem -> !showsProblem((ObjectNode) problem));
+            case SYSTEM_USAGE ->
+                json.withObjectProperty("Services")
+                        .retain(json.path("Services").propertyNames().stream()
+                                .filter(id -> sees("service", id))
+                                .toList());
+            case Operation _ -> {}
+        }
+        return true;
+    }
+
+    /// Anybody can write labels, so the task must name the container too.
+    private boolean isOwnContainer(JsonNode json) {
+        return Optional.of(json.path("Labels").path("com.docker.swarm.task.id").asString(""))
+                .filter(id -> !id.isEmpty())
+                .flatMap(id -> view.tasks().find(new Id<>(id)))
+                .filter(task -> rights.deploys(Stacks.of(task, view)))
+                .flatMap(task -> task.status().containerStatus())
+                .filter(status -> status.containerId().equals(json.path("Id").asString("")))
+                .isPresent();
+    }
+
+    /// A problem of a node or of the swarm stays in the list, because without it all would look well.
+    private boolean showsProblem(ObjectNode problem) {
+        JsonNode object = problem.path("Object");
+        String type = object.path("Type").asString("");
+        if (List.of("service", "route", "volume").contains(type)) {
+            return sees(
+                    type.equals("volume") ? type : "service", object.path("ID").asString(""));
+        }
+        String name = type.equals("node") ? "node " + object.path("Name").asString("") : "the swarm";
+        problem.put(
+                        "ID",
+                        type + "/" + object.path("ID").asString("") + "/"
+                                + problem.path("Kind").asString(""))
+                .put("Cause", name + " has a problem")
+                .put("Cure", "ask an administrator to run `panal doctor`");
+        return !problem.path("Severity").asString("").equals("note");
+    }
+
+    /// Viewers get no environment, commands, options or values of labels, wherever these stand.
+    private static void withoutValues(JsonNode node) {
+        if (node.path("ContainerSpec") instanceof ObjectNode container) {
+            container.retain("Image", "Labels", "TTY", "Mounts", "Secrets", "Configs", "StopGracePeriod");
+        }
+        if (node.path("Labels") instanceof ObjectNode labels) {
+            List.copyOf(labels.propertyNames()).stream()
+                    .filter(name -> !name.equals(Deployment.STACK) && !name.startsWith(ScalePolicy.PREFIX))
+                    .forEach(name -> labels.put(name, ""));
+        }
+        if (node instanceof ObjectNode object) {
+            object.remove(List.of("Options", "DriverOpts"));
+        }
+        node.forEach(Sight::withoutValues);
+    }
+}

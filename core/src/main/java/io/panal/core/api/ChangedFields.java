@@ -1,0 +1,95 @@
+package io.panal.core.api;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// What a command changes, for the audit log: names, and never values.
+///
+/// @param object its name, if the command creates it; otherwise empty
+/// @param fields paths such as `TaskTemplate.ContainerSpec.Image`
+public record ChangedFields(String object, String stack, List<String> fields) {
+    /// Users choose the keys of these, so a key is a value too.
+    private static final Pattern MAPS = Pattern.compile(".*(Labels|Options|Sysctls|DriverOpts|CredentialSpec)");
+
+    public static ChangedFields of(Command command, View view) {
+        return switch (command) {
+            case Command.CreateService create ->
+                created(create.spec().name(), create.spec().labels());
+            case Command.CreateNetwork create ->
+                created(create.spec().name(), create.spec().labels());
+            case Command.CreateSecret create ->
+                created(create.spec().name(), create.spec().labels());
+            case Command.CreateConfig create ->
+                created(create.spec().name(), create.spec().labels());
+            case Command.UpdateService update -> {
+                Optional<Service> service = view.services().find(update.id());
+                ServiceSpec next = service.filter(_ -> update.rollback())
+                        .flatMap(Service::previousSpec)
+                        .orElse(update.spec());
+                yield between(
+                        service.map(Service::spec),
+                        next.withScaledCount(
+                                service.map(own -> own.spec().replicas()).orElse(0L)));
+            }
+            case Command.UpdateNode update ->
+                between(view.nodes().find(update.id()).map(Node::spec), update.spec());
+            case Command.UpdateCluster update -> between(view.cluster().map(Cluster::spec), update.spec());
+            case Command.PutUser put ->
+                between(
+                        view.users()
+                                .find(put.user().id())
+                                .filter(_ -> !put.user().isRemoved()),
+                        put.user());
+            case Command.UpdateSecret update ->
+                between(
+                        view.secrets()
+                                .find(update.id())
+                                .map(own -> Map.of("Labels", own.spec().labels())),
+                        Map.of("Labels", update.labels()));
+            case Command.UpdateConfig update ->
+                between(
+                        view.configs()
+                                .find(update.id())
+                                .map(own -> Map.of("Labels", own.spec().labels())),
+                        Map.of("Labels", update.labels()));
+            case Command _ -> created("", Map.of());
+        };
+    }
+
+    private static ChangedFields created(String name, Map<String, String> labels) {
+        return new ChangedFields(name, Stacks.of(labels), List.of());
+    }
+
+    private static ChangedFields between(Optional<?> former, Object next) {
+        List<String> fields = new ArrayList<>();
+        former.ifPresent(own -> compare("", Codec.JSON.tree(own), Codec.JSON.tree(next), fields));
+        return new ChangedFields("", "", fields);
+    }
+
+    private static void compare(String path, JsonNode former, JsonNode next, List<String> fields) {
+        if (former.equals(next)) {
+            return;
+        }
+        if ((former.isObject() || next.isObject()) && !MAPS.matcher(path).matches()) {
+            Stream.concat(former.propertyNames().stream(), next.propertyNames().stream())
+                    .distinct()
+                    .forEach(name -> compare(
+                            path.isEmpty() ? name : path + "." + name, former.path(name), next.path(name), fields));
+        } else {
+            fields.add(path);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.panal.core.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.User;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/panal/users`.
+public final class UserCalls {
+    private static final String NAME = "[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}";
+    private static final int LIST_MAX = 1000;
+
+    private UserCalls() {}
+
+    private record Body(Optional<User.Rights> rights, Optional<User.Key> key) {}
+
+    public static ObjectNode shown(User user) {
+        ObjectNode node = JsonNodeFactory.instance
+                .objectNode()
+                .put("ID", user.id().value())
+                .put("Name", user.name());
+        return node.setAll((ObjectNode) Codec.JSON.tree(user.meta()))
+                .set("Rights", Codec.JSON.tree(user.rights()))
+                .set("Key", Codec.JSON.tree(user.key()));
+    }
+
+    static ApiResult list(Ask ask) {
+        return new ApiResult.Listed(ask.view().users().all().stream()
+                .filter(user -> !user.isRemoved())
+                .sorted(Comparator.comparing(User::name))
+                .map(UserCalls::shown));
+    }
+
+    static User require(Ask ask, String name) {
+        return ask.view().userNamed(name).orElseThrow(() -> ApiRefusal.missing("user", name));
+    }
+
+    static ApiResult create(Ask ask, String name) {
+        check(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
+        return put(read(ask, new Id<>(ask.freshName().get()), Meta.UNSTAMPED, name), 0);
+    }
+
+    static ApiResult update(Ask ask, String name) {
+        User user = require(ask, name);
+        return put(read(ask, user.id(), user.meta(), name), Bodies.version(ask.request(), "user"));
+    }
+
+    static ApiResult remove(Ask ask, String name) {
+        User user = require(ask, name);
+        return put(user.removed(), user.meta().version().index());
+    }
+
+    private static ApiResult put(User user, long version) {
+        return new ApiResult.Submit(
+                new Command.PutUser(user, version), done -> ApiResult.Answered.json(200, Map.of("ID", done.id())));
+    }
+
+    private static User read(Ask ask, Id<User> id, Meta meta, String name) {
+        Body body = Codec.JSON.readWhole(ask.request().body().getBytes(UTF_8), Body.class);
+        User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
+        User.Key key = body.key()
+                .filter(own -> own.expiresAt() != null)
+                .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
+        User.Grants grants = rights.grants();
+        check(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
+        Stream.of(rights.view(), rights.deploy()).forEach(names -> check(names, NAME, "name of a stack"));
+        Stream.of(grants.networks(), grants.secrets(), grants.repositories())
+                .forEach(names -> check(names, NAME, "name of a network or a secret"));
+        check(
+                grants.names(),
+                "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}",
+                "host name, such as shop.example.com or *.example.com");
+        check(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", "port");
+        return new User(id, meta, name, rights, key, false);
+    }
+
+    private static void check(List<String> values, String pattern, String what) {
+        if (values.size() > LIST_MAX) {
+            throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_MAX));
+        }
+        for (String value : values) {
+            if (value == null || !value.matches(pattern)) {
+                throw new ApiRefusal(400, "\"%s\" is no %s".formatted(value, what));
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.access.Deployer;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
+import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
+import java.util.Optional;
+
+/// Commands for users, and the check of a user's own commands.
+final class UserControl {
+    private UserControl() {}
+
+    static Answer put(Command.PutUser command, Turn turn) {
+        User user = command.user();
+        View view = turn.view();
+        if (view.users()
+                        .find(user.id())
+                        .map(known -> known.meta().version().index())
+                        .orElse(0L)
+                != command.version()) {
+            return Answers.OUT_OF_SEQUENCE;
+        }
+        if (view.userNamed(user.name())
+                .filter(other -> !other.id().equals(user.id()))
+                .isPresent()) {
+            return new Answer.Conflict(
+                    "user %1$s exists already: `panal user update %1$s` changes it".formatted(user.name()));
+        }
+        if (view.userWithKey(user.key().fingerprint())
+                .filter(other -> !other.id().equals(user.id()))
+                .isPresent()) {
+            return new Answer.Conflict("another user has or had this key: make a new one");
+        }
+        view.users().all().stream()
+                .filter(other -> other.isRemoved() && other.key().expiresAt().isBefore(turn.shown()))
+                .limit(10)
+                .forEach(other -> turn.delete(Kind.USER, other.id()));
+        turn.put(user);
+        return Answers.done(user.id());
+    }
+
+    static Answer put(Command.PutUserAuthority command, Turn turn) {
+        turn.put(turn.view()
+                .userAuthority()
+                .orElse(command.authority())
+                .withHosts(command.authority().hosts()));
+        return Answers.done(UserAuthority.ID);
+    }
+
+    /// An object that is gone passes, because its command then fails by itself.
+    static Optional<String> refusal(Command.OfUser asked, Turn turn, UnclaimedVolumes unclaimed) {
+        View view = turn.view();
+        Optional<User> user = view.users()
+                .find(asked.user())
+                .filter(own -> own.refusal(turn.shown()).isEmpty());
+        if (user.isEmpty()) {
+            return Optional.of("this user's key is no longer valid");
+        }
+        var deployer = new Deployer(user.get(), view);
+        return switch (asked.command()) {
+            case Command.CreateService create -> deployer.ofNew(create.id(), create.spec(), unclaimed);
+            case Command.UpdateService update ->
+                view.services()
+                        .find(update.id())
+                        .flatMap(service -> deployer.ofChange(
+                                service,
+                                update.rollback() ? service.previousSpec().orElse(service.spec()) : update.spec(),
+                                unclaimed));
+            case Command.RemoveService remove ->
+                view.services().find(remove.id()).flatMap(deployer::ofUse);
+            case Command.CreateNetwork create -> deployer.ofNew(create.spec());
+            case Command.RemoveNetwork remove ->
+                view.networks().find(remove.id()).flatMap(deployer::ofUse);
+            case Command.CreateSecret create ->
+                deployer.ofNewFile(
+                        create.spec().name(),
+                        create.spec().labels(),
+                        create.spec().data());
+            case Command.CreateConfig create ->
+                deployer.ofNewFile(
+                        create.spec().name(),
+                        create.spec().labels(),
+                        create.spec().data());
+            case Command.UpdateSecret update ->
+                view.secrets().find(update.id()).flatMap(own -> deployer.ofLabels(own, update.labels()));
+            case Command.UpdateConfig update ->
+                view.configs().find(update.id()).flatMap(own -> deployer.ofLabels(own, update.labels()));
+            case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::ofUse);
+            case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::ofUse);
+            case Command.ChangeVolume(String name, VolumeRequest request)
+            when isForDeployers(request) -> view.volumeNamed(name).flatMap(deployer::ofUse);
+            case Command _ -> Optional.of("only an administrator may do this");
+        };
+    }
+
+    /// The others can bring in another volume's data, or send this one's elsewhere.
+    private static boolean isForDeployers(VolumeRequest request) {
+        return switch (request) {
+            case VolumeRequest.Move _, VolumeRequest.Cancel _, VolumeRequest.Remove _ -> true;
+            case VolumeRequest.BackUp backup -> backup.repository().isEmpty();
+            case VolumeRequest.Verify check -> check.repository().isEmpty();
+            case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _ -> false;
+        };
+    }
+}

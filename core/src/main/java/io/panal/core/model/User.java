@@ -1,0 +1,75 @@
+package io.panal.core.model;
+
+import io.panal.core.codec.Since;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Somebody who reaches the Engine API with a key of their own. An id is never used again, and a name may be.
+///
+/// @param isRemoved the record stays until its key has expired, so that a refusal can say why
+@Since("0.2.0")
+public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, boolean isRemoved)
+        implements Stored<User> {
+    /// The TCP port at which managers answer users.
+    public static final int PORT = 2386;
+
+    /// @param fingerprint SHA-256 of the certificate's public key, in hex
+    public record Key(String fingerprint, Instant expiresAt) {}
+
+    /// @param view names of stacks
+    /// @param deploy names of stacks; includes viewing them
+    /// @param tasks the most tasks of each stack
+    public record Rights(boolean admin, List<String> view, List<String> deploy, Grants grants, long tasks) {
+        public Rights {
+            view = List.copyOf(view);
+            deploy = List.copyOf(deploy);
+            grants = grants == null ? new Grants(List.of(), List.of(), List.of(), List.of(), List.of()) : grants;
+        }
+
+        public boolean views(String stack) {
+            return deploys(stack) || view.contains(stack);
+        }
+
+        public boolean deploys(String stack) {
+            return admin || deploy.contains(stack);
+        }
+    }
+
+    /// What a deployer's services may use outside their stacks.
+    ///
+    /// @param names of hosts; `*.example.com` is every name below that
+    /// @param repositories secrets to which volumes may be saved; that is no right to read them
+    public record Grants(
+            List<String> names,
+            List<String> ports,
+            List<String> networks,
+            List<String> secrets,
+            List<String> repositories) {
+        public boolean hasName(String host) {
+            return names.stream()
+                    .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : name.equals(host));
+        }
+    }
+
+    /// Why the key is not accepted; empty if it is.
+    public Optional<String> refusal(Instant now) {
+        if (isRemoved) {
+            return Optional.of("user %s was removed".formatted(name));
+        }
+        return key.expiresAt().isAfter(now)
+                ? Optional.empty()
+                : Optional.of(
+                        "the key of user %1$s expired at %2$s: an administrator makes a new one with `panal user update %1$s --new-key`"
+                                .formatted(name, key.expiresAt()));
+    }
+
+    public User removed() {
+        return new User(id, meta, name, rights, key, true);
+    }
+
+    @Override
+    public User stamped(Meta stamp) {
+        return new User(id, stamp, name, rights, key, isRemoved);
+    }
+}

@@ -1,0 +1,155 @@
+package io.panal.http.access;
+
+import static java.lang.System.Logger.Level.WARNING;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.codec.Codec;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// This node's audit log: a JSON line for each request, in files of which the oldest is dropped. Thread-safe.
+///
+/// Lines that the disk does not take wait in memory, and [#problem] says so.
+public final class AuditLog {
+    private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
+    private static final long FILE_BYTES_MAX = 10 << 20;
+    private static final int FILES = 10;
+    private static final int WAITING_MAX = 5_000;
+
+    /// For each user, and for all strangers together, so that a flood does not push the history out.
+    private static final int REFUSALS_A_MINUTE = 200;
+    private static final int OF_STRANGERS_A_MINUTE = 10;
+
+    private final Path directory;
+    private final Deque<AuditLine> waiting = new ArrayDeque<>();
+    private final Map<String, Integer> refusals = new HashMap<>();
+
+    /// By user: lines that were left out, and not yet counted in a line of their own.
+    private final Map<String, Integer> omitted = new TreeMap<>();
+    private Deadline minute = Deadline.after(Duration.ofMinutes(1));
+    private String failure = "";
+
+    public AuditLog(Path directory) {
+        this.directory = directory;
+    }
+
+    private Path file(int age) {
+        return directory.resolve(age == 0 ? "audit.log" : "audit.log." + age);
+    }
+
+    synchronized void add(AuditLine line) {
+        boolean isFlood = line.result().equals("denied")
+                && refusals.merge(line.user(), 1, Integer::sum)
+                        > (line.status() == 401 ? OF_STRANGERS_A_MINUTE : REFUSALS_A_MINUTE);
+        if (isFlood || waiting.size() >= WAITING_MAX) {
+            omitted.merge(line.user(), 1, Integer::sum);
+        } else {
+            waiting.add(line);
+        }
+        var _ = problem();
+    }
+
+    /// Writes what waits.
+    ///
+    /// @return why that has failed
+    public synchronized Optional<String> problem() {
+        if (minute.isOver() && waiting.size() < WAITING_MAX) {
+            omitted.forEach((user, count) -> waiting.add(new AuditLine(
+                    Instant.now(),
+                    "",
+                    user,
+                    "",
+                    "",
+                    "audit.omitted",
+                    count + " requests",
+                    "",
+                    List.of(),
+                    "unknown",
+                    0)));
+            omitted.clear();
+            refusals.clear();
+            minute = Deadline.after(Duration.ofMinutes(1));
+        }
+        try {
+            for (; !waiting.isEmpty(); waiting.remove()) {
+                append(waiting.element());
+            }
+            failure = "";
+        } catch (IOException full) {
+            String why = "the audit log %s cannot be written: %s".formatted(file(0), full.getMessage());
+            if (failure.isEmpty()) {
+                LOG.log(WARNING, why);
+            }
+            failure = why;
+        }
+        return Optional.of(failure).filter(why -> !why.isEmpty());
+    }
+
+    /// Not by a channel, which the interrupt of a client that has left would close.
+    private void append(AuditLine line) throws IOException {
+        long length = file(0).toFile().length();
+        if (length == 0) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+        for (int age = FILES - 1; length > FILE_BYTES_MAX && age > 0; age--) {
+            if (Files.exists(file(age - 1))) {
+                Files.move(file(age - 1), file(age), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        try (var out = new RandomAccessFile(file(0).toFile(), "rw")) {
+            // A full disk or a loss of power may have left half a line.
+            out.seek(Math.max(0, out.length() - 1));
+            int last = out.read();
+            out.write(((last < 0 || last == '\n' ? "" : "\n") + new String(Codec.JSON.write(line), UTF_8) + "\n")
+                    .getBytes(UTF_8));
+        }
+    }
+
+    /// The last lines that are wanted, oldest first.
+    public List<AuditLine> read(Predicate<AuditLine> wanted, int count) throws IOException {
+        List<AuditLine> found;
+        synchronized (this) {
+            found = new ArrayList<>(waiting.stream().filter(wanted).toList());
+        }
+        for (int age = 0; age < FILES && found.size() < count; age++) {
+            Deque<AuditLine> last = new ArrayDeque<>();
+            try (Stream<String> lines = Files.exists(file(age)) ? Files.lines(file(age), ISO_8859_1) : Stream.empty()) {
+                lines.flatMap(AuditLog::parsed).filter(wanted).forEach(line -> {
+                    last.add(line);
+                    if (last.size() > count) {
+                        last.remove();
+                    }
+                });
+            }
+            found.addAll(0, last);
+        }
+        return found.subList(Math.max(0, found.size() - count), found.size());
+    }
+
+    private static Stream<AuditLine> parsed(String line) {
+        try {
+            return Stream.of(Codec.JSON.read(line.getBytes(ISO_8859_1), AuditLine.class));
+        } catch (Codec.Malformed half) {
+            return Stream.empty();
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.panal.http.access;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.core.access.Operation;
+import io.panal.core.access.Sight;
+import io.panal.core.api.ChangedFields;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import io.panal.http.Call;
+import io.panal.http.Exchange;
+import io.panal.kernel.crypto.Certificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/// Who has sent the request that this thread answers, and what the audit log will say about it.
+public final class Caller {
+    static final ScopedValue<Caller> CURRENT = ScopedValue.newInstance();
+
+    /// The header in which a manager names the caller of a request that it passes on.
+    public static final String HEADER = "X-Panal-Caller";
+    private static final int NAME_MAX = 200;
+
+    final Call call;
+    private final String route;
+    private final boolean isRelayed;
+    private Optional<User> user = Optional.empty();
+    private Optional<View> view = Optional.empty();
+    private String name = "";
+    private ChangedFields changed;
+
+    /// Whether its 404 hides something that exists.
+    boolean isDenied;
+    boolean isWritten;
+    private volatile boolean hasSubmitted;
+
+    Caller(String route, Call call, boolean isRelayed) {
+        this.route = route;
+        this.call = call;
+        this.isRelayed = isRelayed;
+        changed = new ChangedFields(
+                call.names().getOrDefault("id", call.names().getOrDefault("name", "")), "", List.of());
+    }
+
+    /// Only on the thread that the [Gate] has let in.
+    public static Caller current() {
+        return CURRENT.get();
+    }
+
+    /// Trims an answer, or an element of a list, to what the present caller may see.
+    ///
+    /// @return empty if that is nothing
+    public static Optional<Object> shown(Object answer) {
+        Optional<Sight> sight = CURRENT.isBound() ? current().sight() : Optional.empty();
+        if (sight.isEmpty()) {
+            return Optional.of(answer);
+        }
+        JsonNode tree = answer instanceof JsonNode own ? own : Codec.JSON.tree(answer);
+        return sight.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
+    }
+
+    void identified(Optional<User> known, Optional<View> confirmed) {
+        user = known;
+        view = confirmed;
+        name = known.map(User::name).orElse("unknown");
+    }
+
+    public Optional<Operation> operation() {
+        return Operation.of(route);
+    }
+
+    /// Empty at the daemon's own sockets, whose clients are administrators.
+    public Optional<User> user() {
+        return user;
+    }
+
+    /// The user, unless it is an administrator.
+    public Optional<User> limited() {
+        return user.filter(own -> !own.rights().admin());
+    }
+
+    /// The state that the leader has confirmed for a user's request.
+    public Optional<View> view() {
+        return view;
+    }
+
+    public Optional<Sight> sight() {
+        return limited().map(own -> new Sight(own.rights(), view.orElseThrow()));
+    }
+
+    /// As in [AuditLine#user].
+    public String name() {
+        if (name.isEmpty()) {
+            Exchange exchange = call.exchange();
+            name = Printable.line(
+                    exchange.header(HEADER)
+                            .filter(_ -> isRelayed)
+                            .or(() -> exchange.account().map(id -> "unix:" + account(id)))
+                            .or(() -> exchange.certificate()
+                                    .map(own -> "tls:"
+                                            + own.getSubjectX500Principal()
+                                                    .getName()
+                                                    .replaceFirst("^CN=", "")))
+                            .orElse("unknown"),
+                    NAME_MAX);
+        }
+        return name;
+    }
+
+    private static String account(int id) {
+        String number = Integer.toUnsignedString(id);
+        try {
+            return id == 0
+                    ? "root"
+                    : Files.readAllLines(Path.of("/etc/passwd"), ISO_8859_1).stream()
+                            .map(line -> line.split(":", 4))
+                            .filter(fields -> fields.length == 4 && fields[2].equals(number))
+                            .findFirst()
+                            .map(fields -> fields[0])
+                            .orElse(number);
+        } catch (IOException _) {
+            return number;
+        }
+    }
+
+    /// The name in the path, until [#note] knows better.
+    String object() {
+        return changed.object();
+    }
+
+    /// Its command is on its way to the leader.
+    public void submits(ChangedFields change) {
+        note(change);
+        hasSubmitted = true;
+    }
+
+    boolean hasSubmitted() {
+        return hasSubmitted;
+    }
+
+    /// Without an object, it keeps the one that it has.
+    void note(ChangedFields next) {
+        changed = next.object().isEmpty() ? new ChangedFields(changed.object(), changed.stack(), next.fields()) : next;
+    }
+
+    boolean isAudited() {
+        return operation()
+                .map(Operation::isAudited)
+                .orElseGet(() -> !route.isEmpty() && !route.matches("(GET|HEAD) .*(?<!/get|/ws)"));
+    }
+
+    /// For a route outside the table, from its words: `POST /containers/{name}/start` is `container.start`.
+    String action() {
+        return operation()
+                .map(Operation::action)
+                .orElseGet(() -> route.isEmpty()
+                        ? "unknown"
+                        : route.replaceFirst("^\\w+ /(panal/)?", "")
+                                        .replaceFirst("^(\\w+)s/", "$1/")
+                                        .replaceAll("/\\{[^}]*}", "")
+                                        .replace('/', '.')
+                                        .replace(".json", ".list")
+                                + (route.startsWith("DELETE") ? ".remove" : ""));
+    }
+
+    AuditLine line(int status) {
+        Exchange exchange = call.exchange();
+        String result = isDenied || status == 401 || status == 403 || status == 429
+                ? "denied"
+                : status >= 400 ? "failed" : status > 0 ? "ok" : "unknown";
+        String key = user.map(own -> own.key().fingerprint())
+                .or(() -> exchange.certificate().map(Certificates::fingerprint))
+                .map(whole -> whole.substring(0, 12))
+                .orElse("");
+        String from = isRelayed
+                ? AuditLine.RELAYED
+                : exchange.peer()
+                        .map(peer -> peer.getAddress().getHostAddress())
+                        .orElse("socket");
+        return new AuditLine(
+                Instant.now(),
+                "",
+                name(),
+                key,
+                from,
+                action(),
+                Printable.line(changed.object(), NAME_MAX),
+                Printable.line(changed.stack(), NAME_MAX),
+                changed.fields(),
+                result,
+                status);
+    }
+}

@@ -1,0 +1,273 @@
+package io.panal.http.access;
+
+import io.panal.core.access.Deployer;
+import io.panal.core.access.Operation;
+import io.panal.core.access.Sight;
+import io.panal.core.access.Stacks;
+import io.panal.core.api.ChangedFields;
+import io.panal.core.api.Lookup;
+import io.panal.core.model.Id;
+import io.panal.core.model.Stored;
+import io.panal.core.model.User;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.Endpoint;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/// The one place where a request of the Engine API is let in or refused, and where its audit line is written.
+public final class Gate {
+    private static final int REQUESTS_OF_A_USER = 100;
+
+    /// Without word from a leader for so long, a user's open requests end: the user may have been removed.
+    private static final Duration LEASE = Duration.ofSeconds(5);
+
+    /// The swarm's state on this node.
+    public interface State {
+        /// May be old; empty unless this node is a manager.
+        Optional<View> copy();
+
+        /// With every change that was answered before the call.
+        ///
+        /// @throws IOException if no leader confirms that
+        View view() throws IOException;
+    }
+
+    private final State state;
+    private final AuditLog audit;
+    private final Map<Id<User>, Integer> counts = new ConcurrentHashMap<>();
+    private final Set<Caller> open = ConcurrentHashMap.newKeySet();
+
+    /// An unknown key may be newer than this manager's copy, but strangers must not keep the leader busy.
+    private final Semaphore unknown = new Semaphore(2);
+    private final Semaphore renewing = new Semaphore(1);
+    private volatile Stopwatch confirmed = Stopwatch.started();
+
+    public Gate(State state, AuditLog audit) {
+        this.state = state;
+        this.audit = audit;
+    }
+
+    /// For the daemon's own sockets. Only a manager records their requests.
+    public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
+        var caller = new Caller(route, call, false);
+        Optional<View> view = caller.isAudited() ? state.copy() : Optional.empty();
+        caller.isWritten = view.isEmpty();
+        if (view.isPresent()) {
+            // Both must be read before they are gone.
+            String _ = caller.name();
+            var _ = objectOf(caller, view.get());
+        }
+        audited(caller, endpoint);
+    }
+
+    /// For requests that a manager has let in, and passed on to this node.
+    public void admitRelayed(String route, Call call, Endpoint endpoint) throws IOException {
+        audited(new Caller(route, call, true), endpoint);
+    }
+
+    /// For the port of users. No body is read before the key is known.
+    public void admitUser(String route, Call call, Endpoint endpoint) throws IOException {
+        var caller = new Caller(route, call, false);
+        caller.identified(Optional.empty(), Optional.empty());
+        audited(
+                caller,
+                right(caller) == Operation.Right.ANYBODY
+                        ? endpoint
+                        : _ -> {
+                            User user = knownUser(caller);
+                            try {
+                                if (counts.merge(user.id(), 1, Integer::sum) > REQUESTS_OF_A_USER) {
+                                    throw new HttpRefusal(
+                                            429,
+                                            "user %s has %d open requests at this manager: end some of them"
+                                                    .formatted(user.name(), REQUESTS_OF_A_USER));
+                                }
+                                User _ = identify(caller, Optional.of(confirm()));
+                                open.add(caller);
+                                endpoint.answer(allowed(caller));
+                            } finally {
+                                open.remove(caller);
+                                counts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
+                            }
+                        });
+    }
+
+    private static Operation.Right right(Caller caller) {
+        return caller.operation().map(Operation::right).orElse(Operation.Right.ADMIN);
+    }
+
+    private User knownUser(Caller caller) throws IOException {
+        try {
+            return identify(caller, state.copy());
+        } catch (HttpRefusal refused) {
+            if (caller.user().filter(User::isRemoved).isPresent()
+                    || caller.call.exchange().certificate().isEmpty()
+                    || !unknown.tryAcquire()) {
+                throw refused;
+            }
+            try {
+                return identify(caller, Optional.of(confirm()));
+            } finally {
+                unknown.release();
+            }
+        }
+    }
+
+    private static User identify(Caller caller, Optional<View> view) throws HttpRefusal {
+        String key = caller.call
+                .exchange()
+                .certificate()
+                .map(Certificates::fingerprint)
+                .orElseThrow(() -> new HttpRefusal(
+                        401, "this port needs a user's key: an administrator makes one with `panal user add`"));
+        caller.identified(view.flatMap(own -> own.userWithKey(key)), view);
+        Optional<String> why = caller.user()
+                .map(user -> user.refusal(Instant.now()))
+                .orElseGet(() -> Optional.of(
+                        "the key %.12s is unknown to this swarm, or was replaced: ask an administrator for a new one"
+                                .formatted(key)));
+        if (why.isPresent()) {
+            throw new HttpRefusal(401, why.get());
+        }
+        return caller.user().orElseThrow();
+    }
+
+    private View confirm() throws IOException {
+        try {
+            View view = state.view();
+            confirmed = Stopwatch.started();
+            return view;
+        } catch (HttpRefusal refused) {
+            throw new HttpRefusal(503, "this manager cannot check a user's key now: " + refused.message());
+        }
+    }
+
+    private static Optional<Stored<?>> objectOf(Caller caller, View view) {
+        Optional<Stored<?>> found = caller.operation()
+                .filter(_ -> !caller.object().isEmpty())
+                .flatMap(operation -> Lookup.find(operation.subject(), caller.object(), view));
+        found.ifPresent(object ->
+                caller.note(new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
+        return found;
+    }
+
+    /// @return the call with its object's id, because a name may mean another object a moment later
+    private Call allowed(Caller caller) throws HttpRefusal {
+        Call call = caller.call;
+        String asked = caller.object();
+        Optional<Stored<?>> object = objectOf(caller, caller.view().orElseThrow());
+        if (caller.limited().isEmpty()) {
+            return call;
+        }
+        requireRight(caller, asked, object);
+        Optional<String> unrecorded = caller.isAudited() ? audit.problem() : Optional.empty();
+        if (unrecorded.isPresent()) {
+            throw new HttpRefusal(503, unrecorded.get() + ". Until then, only administrators change anything here");
+        }
+        Operation operation = caller.operation().orElseThrow();
+        return object.filter(_ -> call.names().containsKey("id"))
+                .map(own -> own.id().value())
+                .map(id -> new Call(call.exchange(), call.version(), operation.path(id), Map.of("id", id)))
+                .orElse(call);
+    }
+
+    private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
+        User user = caller.user().orElseThrow();
+        Sight sight = caller.sight().orElseThrow();
+        Operation.Right right = right(caller);
+        if (right == Operation.Right.ADMIN || right == Operation.Right.HIDDEN) {
+            throw new HttpRefusal(
+                    right == Operation.Right.ADMIN ? 403 : 404,
+                    "user %s may not do %s: only an administrator may".formatted(user.name(), caller.action()));
+        }
+        Operation.Subject subject = caller.operation().orElseThrow().subject();
+        if (subject != Operation.Subject.NONE
+                && !asked.isEmpty()
+                && object.filter(sight::sees).isEmpty()) {
+            caller.isDenied = object.isPresent();
+            throw new HttpRefusal(
+                    404,
+                    subject == Operation.Subject.CONTAINER
+                            ? "No such container: " + asked
+                            : "%s %s not found".formatted(subject.name().toLowerCase(Locale.ROOT), asked));
+        }
+        Optional<String> why = right != Operation.Right.DEPLOY
+                ? Optional.empty()
+                : object.flatMap(new Deployer(user, sight.view())::ofUse)
+                        .or(() -> Optional.of(
+                                        "user %1$s may only view: an administrator can grant more with `panal user update %1$s --deploy STACK`"
+                                                .formatted(user.name()))
+                                .filter(_ -> user.rights().deploy().isEmpty()));
+        if (why.isPresent()) {
+            throw new HttpRefusal(403, why.get());
+        }
+    }
+
+    /// The line is written before the client has its status.
+    private void audited(Caller caller, Endpoint endpoint) throws IOException {
+        caller.call.exchange().whenAnswered(status -> write(caller, status));
+        try {
+            boolean _ = ScopedValue.where(Caller.CURRENT, caller).call(() -> {
+                endpoint.answer(caller.call);
+                return true;
+            });
+        } catch (HttpRefusal refused) {
+            write(caller, refused.status());
+            throw refused;
+        } finally {
+            write(caller, 0);
+        }
+    }
+
+    private void write(Caller caller, int status) {
+        if (!caller.isWritten
+                && (caller.isAudited() || caller.isDenied || status == 401 || status == 403 || status == 429)) {
+            audit.add(caller.line(status));
+        }
+        caller.isWritten = true;
+    }
+
+    /// Ends the open requests of users who have changed, or whose key has expired. Does not block.
+    void review() {
+        Optional<View> view = state.copy();
+        for (Caller caller : open) {
+            User admitted = caller.user().orElseThrow();
+            boolean isValid = view.flatMap(own -> own.users().find(admitted.id()))
+                    .filter(now -> now.meta().version().index()
+                                    <= admitted.meta().version().index()
+                            && now.refusal(Instant.now()).isEmpty())
+                    .isPresent();
+            // Administrators who change themselves need the answer.
+            boolean isOwnChange =
+                    admitted.rights().admin() && caller.action().startsWith("user.") && caller.hasSubmitted();
+            if ((!isValid && !isOwnChange) || confirmed.hasReached(LEASE)) {
+                caller.call.exchange().disconnect();
+            }
+        }
+        if (!open.isEmpty() && confirmed.hasReached(Duration.ofSeconds(1)) && renewing.tryAcquire()) {
+            Thread.ofVirtual().start(this::renew);
+        }
+    }
+
+    private void renew() {
+        try {
+            View _ = confirm();
+        } catch (IOException _) {
+            // The lease runs out.
+        } finally {
+            renewing.release();
+        }
+    }
+}

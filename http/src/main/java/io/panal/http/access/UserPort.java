@@ -1,0 +1,142 @@
+package io.panal.http.access;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
+import io.panal.core.store.View;
+import io.panal.http.HttpServer;
+import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.system.LastingThreads;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Listens for users while this node is a manager of a swarm that has had any. Thread-safe.
+public final class UserPort implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(UserPort.class.getName());
+
+    /// The certificate is made anew each day.
+    private static final Duration VALIDITY = Duration.ofDays(90);
+
+    /// @param addresses this manager's own names and addresses
+    /// @param firewall gets the port while it is open
+    public record Host(
+            Supplier<HttpServer> servers, Supplier<List<String>> addresses, Consumer<Optional<Integer>> firewall) {}
+
+    private record Served(UserAuthority authority, List<String> addresses, Instant day) {}
+
+    private final Gate gate;
+    private final Gate.State state;
+    private final Host host;
+    private final Semaphore changed = new Semaphore(0);
+    private final Thread thread;
+    private Optional<HttpServer> server = Optional.empty();
+    private Optional<Served> served = Optional.empty();
+    private boolean isClosed;
+    private volatile Optional<String> problem = Optional.empty();
+
+    public UserPort(Gate gate, Gate.State state, Host host) {
+        this.gate = gate;
+        this.state = state;
+        this.host = host;
+        thread = LastingThreads.virtual("users").start(this::run);
+    }
+
+    /// The swarm's state has changed. Does not block.
+    public void stateChanged() {
+        changed.release();
+    }
+
+    private void run() {
+        boolean isHinted = false;
+        try {
+            while (true) {
+                // A manager that is starting has its state before this node counts as one.
+                isHinted = changed.tryAcquire(follow() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
+                changed.drainPermits();
+                gate.review();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Opens or closes the port, and renews its certificate.
+    ///
+    /// @return whether it should be open
+    public synchronized boolean follow() {
+        Optional<Served> wanted = state.copy()
+                .filter(_ -> !isClosed)
+                .flatMap(View::userAuthority)
+                .map(authority -> new Served(
+                        authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
+        try {
+            if (wanted.isEmpty()) {
+                stop();
+            } else if (!wanted.equals(served)) {
+                serve(wanted.get());
+            }
+            problem = Optional.empty();
+        } catch (IOException failed) {
+            problem = Optional.of("users cannot reach this manager: " + failed.getMessage());
+            stop();
+        }
+        return wanted.isPresent();
+    }
+
+    private void serve(Served wanted) throws IOException {
+        var authority = new TlsContexts.CertifiedKey(
+                Pem.certificates(wanted.authority().certificate()),
+                Pem.key(wanted.authority().key()));
+        var hosts = Stream.of(wanted.addresses(), wanted.authority().hosts(), List.of("localhost", "127.0.0.1"))
+                .flatMap(List::stream)
+                .filter(name -> name.matches("[\\w.:-]+"))
+                .distinct()
+                .toList();
+        server = server.or(() -> Optional.of(host.servers().get()));
+        server.orElseThrow()
+                .listenForAnyKey(
+                        new InetSocketAddress(User.PORT),
+                        Certificates.server(hosts, authority, wanted.day().plus(VALIDITY)));
+        served = Optional.of(wanted);
+        changed.release();
+        host.firewall().accept(Optional.of(User.PORT));
+    }
+
+    private void stop() {
+        served.filter(_ -> !isClosed).ifPresent(_ -> host.firewall().accept(Optional.empty()));
+        served = Optional.empty();
+        try {
+            if (server.isPresent()) {
+                server.get().close();
+            }
+        } catch (IOException failed) {
+            LOG.log(WARNING, "could not close the port for users", failed);
+        }
+        server = Optional.empty();
+    }
+
+    /// Why it is not open although it should be.
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        thread.interrupt();
+        stop();
+    }
+}

@@ -1,0 +1,202 @@
+package io.panal.node.engine.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.consensus.link.ByteStream;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.Filters;
+import io.panal.core.api.Query;
+import io.panal.core.api.UserCalls;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
+import io.panal.core.model.User;
+import io.panal.core.model.UserAuthority;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.ParsedResponse;
+import io.panal.http.Router;
+import io.panal.http.access.AuditLine;
+import io.panal.http.access.AuditLog;
+import io.panal.http.access.Caller;
+import io.panal.http.access.UserPort;
+import io.panal.kernel.crypto.Certificates;
+import io.panal.kernel.crypto.Pem;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.Times;
+import io.panal.node.swarm.NodeAddresses;
+import io.panal.node.swarm.NodeEngines;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Who is asking, the port for users, and the audit log of all nodes. Docker has none of these requests.
+public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int LINES_MAX = 5_000;
+    private static final int ANSWER_BYTES_MAX = 4 << 20;
+
+    /// In a swarm of at most so many, workers are asked too, because they may have been managers.
+    private static final int FEW_NODES = 20;
+
+    /// @param problems why lines may be missing
+    private record Lines(List<AuditLine> lines, List<String> problems) {}
+
+    public void routes(Router router) {
+        router.on("GET", "/panal/whoami", AccessCalls::whoami)
+                .on("POST", "/panal/users/open", this::open)
+                .on("GET", "/panal/audit", this::gather)
+                .on("GET", "/panal/audit/own", call -> JsonBodies.json(call, 200, own(call.query())));
+    }
+
+    private static void whoami(Call call) throws IOException {
+        Caller caller = Caller.current();
+        JsonBodies.json(
+                call,
+                200,
+                caller.user()
+                        .<Object>map(UserCalls::shown)
+                        .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
+    }
+
+    /// Has the managers listen for users, also under the name `host`. Answers with what a context needs.
+    private void open(Call call) throws IOException {
+        List<String> hosts = call.query().first("host").filter(host -> !host.isEmpty()).stream()
+                .toList();
+        if (!hosts.stream()
+                .allMatch(host ->
+                        host.matches("[a-zA-Z0-9][a-zA-Z0-9.-]{0,252}|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]*"))) {
+            throw new HttpRefusal(400, "%s is no host name or IP address".formatted(hosts.getFirst()));
+        }
+        if (swarm.view()
+                .userAuthority()
+                .filter(known -> known.hosts().containsAll(hosts))
+                .isEmpty()) {
+            var made = Certificates.authority("Panal managers");
+            var command = new Command.PutUserAuthority(new UserAuthority(
+                    UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts));
+            var outcome = new ApiResult.Submit(command, _ -> new ApiResult.Answered(200, Optional.empty()))
+                    .outcome(swarm.submit(command));
+            if (outcome.status() != 200) {
+                JsonBodies.answer(call, outcome);
+                return;
+            }
+        }
+        Optional<String> problem = port.follow() ? port.problem() : Optional.of("this node is no longer a manager");
+        if (problem.isPresent()) {
+            throw new HttpRefusal(503, problem.get());
+        }
+        JsonBodies.json(
+                call,
+                200,
+                Map.of(
+                        "Certificate",
+                        swarm.view().userAuthority().orElseThrow().certificate(),
+                        "Host",
+                        "tcp://"
+                                + new NodeAddresses.HostPort(
+                                        hosts.isEmpty() ? swarm.membership().nodeAddress() : hosts.getFirst(),
+                                        User.PORT)));
+    }
+
+    private static int count(Query query) throws HttpRefusal {
+        String text = query.first("tail").orElse("100");
+        if (!text.matches("[0-9]{1,4}") || Integer.parseInt(text) > LINES_MAX) {
+            throw new HttpRefusal(
+                    400, "ask for at most %d lines; --until gives those before them".formatted(LINES_MAX));
+        }
+        return Integer.parseInt(text);
+    }
+
+    private Lines own(Query query) throws IOException {
+        Filters filters = Filters.of(query, List.of("user", "stack", "action", "object", "result", "from"));
+        Instant since = Times.parse(query.text("since")).orElse(Instant.MIN);
+        Instant until = Times.parse(query.text("until")).orElse(Instant.MAX);
+        List<String> problems = audit.problem().stream().toList();
+        return new Lines(
+                audit.read(
+                        line -> (filters.all("from").isEmpty()
+                                        ? !line.from().equals(AuditLine.RELAYED)
+                                        : filters.exact("from", line.from()))
+                                && filters.exact("user", line.user())
+                                && filters.exact("stack", line.stack())
+                                && filters.prefix("action", line.action())
+                                && filters.prefix("object", line.object())
+                                && filters.exact("result", line.result())
+                                && !line.time().isBefore(since)
+                                && line.time().isBefore(until),
+                        count(query)),
+                problems);
+    }
+
+    /// Needs no leader for this node's own lines.
+    private void gather(Call call) throws IOException {
+        View view = swarm.copy().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
+        Lines here = own(call.query());
+        String self = swarm.membership().nodeId();
+        String target = "/panal/audit/own"
+                + call.exchange().target().substring(call.exchange().path().length());
+        List<Node> nodes = view.nodes().all().stream()
+                .filter(node -> node.isManager() || (view.nodes().size() <= FEW_NODES && !node.isDown()))
+                .toList();
+        List<AuditLine> lines = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            var answers = askers.invokeAll(
+                            nodes.stream()
+                                    .<Callable<Lines>>map(
+                                            node -> () -> node.id().value().equals(self) ? here : ask(node, target))
+                                    .toList(),
+                            TIMEOUT.toSeconds(),
+                            TimeUnit.SECONDS)
+                    .iterator();
+            for (Node node : nodes) {
+                Future<Lines> answer = answers.next();
+                Lines given = answer.state() == Future.State.SUCCESS
+                        ? answer.resultNow()
+                        : new Lines(List.of(), List.of("it does not answer, so its lines are missing"));
+                given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
+                given.problems().forEach(why -> problems.add("node %s: %s".formatted(node.hostname(), why)));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        } finally {
+            askers.shutdownNow();
+        }
+        lines.sort(Comparator.comparing(AuditLine::time));
+        JsonBodies.json(
+                call,
+                200,
+                new Lines(lines.subList(Math.max(0, lines.size() - count(call.query())), lines.size()), problems));
+    }
+
+    private Lines ask(Node node, String target) throws IOException, InterruptedException {
+        try (ByteStream stream = engines.connect(node.id())) {
+            stream.send("GET %s HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n"
+                    .formatted(target)
+                    .getBytes(ISO_8859_1));
+            try (var response = new ParsedResponse(() -> RemoteTasks.receive(stream), "GET")) {
+                if (response.status() != 200) {
+                    throw new IOException("status " + response.status());
+                }
+                return Codec.JSON.readLimited(response.readNBytes(ANSWER_BYTES_MAX), Lines.class);
+            }
+        }
+    }
+}

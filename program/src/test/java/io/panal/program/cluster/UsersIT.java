@@ -1,0 +1,369 @@
+package io.panal.program.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UsersIT {
+    private static final String FILE = """
+            services:
+              web:
+                image: %s
+                command: [sh, -c, "echo hello; exec sleep 9999"]
+                environment: [TOKEN=private-value]
+                stop_grace_period: 1s
+                secrets: [web]
+                configs: [web]
+                networks: [web]
+                volumes: ["web:/data"]
+                deploy:
+                  placement: {constraints: [node.hostname==three]}
+                  labels: {io.panal.scale.max: 1, io.panal.scale.cpu: 1}
+            secrets: {web: {file: stack.yml}}
+            configs: {web: {file: stack.yml}}
+            networks: {web: {}}
+            volumes: {web: {}}
+            """;
+    private ThreeManagers managers;
+    private Place place;
+    private Path home;
+
+    @BeforeAll
+    void deploy() throws Exception {
+        managers = ThreeManagers.make("nginx");
+        place = managers.place();
+        home = Files.createDirectory(place.storage().resolve("laptop"));
+        Files.writeString(home.resolve("stack.yml"), FILE.formatted(managers.image()));
+        shell("docker context create root --docker host=unix://%s; docker context use root"
+                        .formatted(place.socket("two")))
+                .must();
+        add("ana", "--deploy blog");
+        add("vera", "--view blog");
+        add("otto", "--deploy bank");
+        add("boss", "--admin");
+        shell("docker -c otto stack deploy -c stack.yml bank; panal -c ana stack deploy -c stack.yml blog")
+                .must();
+        Eventually.is(
+                "both stacks",
+                "1/1\n1/1",
+                () -> panal("root", "service ls --format {{.Replicas}}").must());
+    }
+
+    @AfterAll
+    void clear() {
+        Optional.ofNullable(managers).ifPresent(ThreeManagers::close);
+    }
+
+    private Ran shell(String script) {
+        return Commands.run(
+                Map.of(
+                        "DOCKER_CONFIG",
+                        home.toString(),
+                        "PATH",
+                        place.launcher().getParent() + ":" + System.getenv("PATH")),
+                List.of("env", "-u", "DOCKER_HOST", "-C", home.toString(), "bash", "-ec", script));
+    }
+
+    private Ran panal(String context, String words) {
+        return Place.here(
+                Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", context), List.of(words.split(" ")));
+    }
+
+    private void add(String name, String options) {
+        shell("panal user add %1$s %2$s >key.zip; docker context import %1$s key.zip".formatted(name, options))
+                .must();
+    }
+
+    private String task() {
+        return panal("root", "service ps --no-trunc -f desired-state=running --format {{.Name}}.{{.ID}} blog_web")
+                .must();
+    }
+
+    private HttpClient client(String user) throws IOException {
+        Path keys = home.resolve("contexts/tls/%s/docker".formatted(Hashes.hex(user.isEmpty() ? "ana" : user)));
+        var own = new TlsContexts.CertifiedKey(
+                Pem.certificates(keys.resolve("cert.pem")), Pem.key(Files.readString(keys.resolve("key.pem"))));
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(TlsContexts.of(
+                        user.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(List.of(own))),
+                        TlsContexts.trusting(Pem.certificates(keys.resolve("ca.pem")))))
+                .build();
+    }
+
+    private HttpResponse<InputStream> send(HttpClient client, String route) throws IOException, InterruptedException {
+        String[] words = route.split(" ", 2);
+        return client.send(
+                HttpRequest.newBuilder(URI.create("https://%s:2386%s".formatted(place.address("two"), words[1])))
+                        .timeout(Duration.ofSeconds(60))
+                        .header("Content-Type", "application/json")
+                        .method(
+                                words[0],
+                                words[0].startsWith("P")
+                                        ? HttpRequest.BodyPublishers.ofString("[")
+                                        : HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofInputStream());
+    }
+
+    @Test
+    void theGuideWorks() throws IOException {
+        String said = shell(Guide.script(
+                        Files.readAllLines(Path.of("../docs/users.md")),
+                        home,
+                        line -> line.replace("image: nginx", "image: " + managers.image())))
+                .must();
+        System.out.println(said);
+        assertThat(said).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
+    }
+
+    /// The daemon lists its routes, so a new one is tried too. Each names an object of `blog`, and has a broken
+    /// body.
+    @ParameterizedTest
+    @ValueSource(strings = {"", "vera", "otto", "ana", "boss"})
+    void eachRouteInEachRole(String user) throws Exception {
+        List<String> routes = List.of(place.inside("two", "curl -s --unix-socket /run/docker.sock http://x/panal/api")
+                .must()
+                .replaceAll("[\\[\\]\"]", "")
+                .split(","));
+        assertThat(routes)
+                .containsAll(Stream.of(Operation.values())
+                        .map(own -> own.method() + " " + own.pattern())
+                        .toList());
+        String task = task();
+        var softly = new SoftAssertions();
+        HttpClient client = client(user);
+        for (String route : routes) {
+            Operation.Subject subject = Operation.of(route)
+                    .filter(_ -> route.contains("{"))
+                    .map(Operation::subject)
+                    .orElse(Operation.Subject.NONE);
+            int refusal =
+                    refusal(user, Operation.of(route).map(Operation::right).orElse(Operation.Right.ADMIN), subject);
+            boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
+            if (wouldAct && !route.contains("{")) {
+                continue;
+            }
+            String name = wouldAct
+                    ? "absent"
+                    : switch (subject) {
+                        case NONE -> "Absent";
+                        case NODE -> "three";
+                        case CONTAINER -> task;
+                        case TASK -> task.replaceFirst(".*\\.", "");
+                        case SERVICE, SECRET, CONFIG, NETWORK, VOLUME -> "blog_web";
+                    };
+            var answer = send(client, route.replaceAll("\\{[^}]*}", name));
+            try (InputStream body = answer.body()) {
+                if (refusal != 0) {
+                    softly.assertThat(answer.statusCode()).as(route).isEqualTo(refusal);
+                    continue;
+                }
+                softly.assertThat(answer.statusCode())
+                        .as(route)
+                        .isNotIn(401, 403, wouldAct || subject == Operation.Subject.NONE ? 0 : 404);
+                if (!user.equals("boss") && !route.matches(".*/(events|stats|export)")) {
+                    softly.assertThat(new String(body.readAllBytes(), UTF_8))
+                            .as(route)
+                            .doesNotContain(
+                                    "SWMTKN",
+                                    user.equals("otto") ? "blog" : "bank",
+                                    user.equals("vera") ? "private-value" : "PRIVATE KEY");
+                }
+            }
+        }
+        client.shutdownNow();
+        softly.assertAll();
+    }
+
+    /// The status that the gate must give; 0 if the request passes.
+    private static int refusal(String user, Operation.Right right, Operation.Subject subject) {
+        boolean isUnseen = switch (subject) {
+            case NONE, NODE -> false;
+            case SECRET, CONFIG -> !user.equals("ana");
+            case SERVICE, TASK, CONTAINER, NETWORK, VOLUME -> user.equals("otto");
+        };
+        if (right == Operation.Right.ANYBODY || user.equals("boss")) {
+            return 0;
+        }
+        if (user.isEmpty()) {
+            return 401;
+        }
+        if (right != Operation.Right.ADMIN && (isUnseen || right == Operation.Right.HIDDEN)) {
+            return 404;
+        }
+        return right == Operation.Right.ADMIN || (right == Operation.Right.DEPLOY && user.equals("vera")) ? 403 : 0;
+    }
+
+    @Test
+    void aDeployerWorksInATaskOfAnotherNodeAndIsRecorded() {
+        String task = task();
+        assertThat(shell("""
+                export DOCKER_CONTEXT=ana
+                head -c 5000000 /dev/urandom >big; docker cp big %1$s:/data/; docker exec %1$s cat /data/big | cmp - big
+                docker service update -d --label-add note=private-value blog_web
+                docker service logs blog_web; docker exec %1$s cat /proc/1/status
+                """.formatted(task)).must())
+                .as("Docker's default set without NET_RAW")
+                .contains("hello", "00000000a80405fb");
+        assertThat(shell("docker -c ana exec --privileged %s id".formatted(task))
+                        .err())
+                .contains("may not use Privileged");
+        assertThat(panal("root", "audit --user ana").must())
+                .containsPattern("container.exec +%s +ok".formatted(task))
+                .containsPattern("service.update +blog_web +ok +Labels")
+                .contains("container.copy-to", place.host());
+        assertThat(panal("root", "audit --json -n 5000").must()).doesNotContain("private-value");
+        assertThat(panal("root", "audit -f from=manager -f action=container.exec")
+                        .must())
+                .contains("ana");
+        assertThat(shell("docker -c ana events --since 1h --until 0s").must())
+                .contains("blog_web")
+                .doesNotContain("bank");
+    }
+
+    @Test
+    void aNodeDoesNotMountAVolumeThatOnlyHasTheRightName() {
+        place.docker("three", "volume", "create", "bank_old").must();
+        shell("""
+                docker -c otto service create -d --name bank_old -l %1$s --constraint node.hostname==three --restart-condition none \
+                --mount src=bank_old,dst=/data,volume-label=%1$s,volume-label=io.panal.volume.pin=false %2$s
+                """.formatted("com.docker.stack.namespace=bank", managers.image()))
+                .must();
+        Eventually.asserted(
+                () -> assertThat(panal("otto", "service ps --no-trunc bank_old").must())
+                        .contains("Rejected", "volume bank_old"));
+        panal("otto", "service rm bank_old").must();
+    }
+
+    private static void awaitEnd(HttpResponse<InputStream> open) {
+        assertThat(open.statusCode()).isEqualTo(200);
+        assertThat(CompletableFuture.runAsync(
+                        () -> assertThatThrownBy(open.body()::readAllBytes).isInstanceOf(IOException.class)))
+                .succeedsWithin(Duration.ofSeconds(60));
+    }
+
+    @Test
+    void aKeyEndsWithItsStreamsAndSaysWhy() throws Exception {
+        add("temp", "--view blog");
+        HttpClient client = client("temp");
+        List<HttpResponse<InputStream>> open = new ArrayList<>();
+        for (int count = 0; count < 100; count++) {
+            open.add(send(client, "GET /events"));
+        }
+        assertThat(panal("temp", "service ls").err()).contains("100 open requests");
+        panal("vera", "service ls").must();
+        panal("root", "user update temp --expires 1s").must();
+        open.forEach(UsersIT::awaitEnd);
+        Eventually.asserted(
+                () -> assertThat(shell("docker -c temp service ls").err()).contains("the key of user temp expired"));
+        shell("panal user update temp --new-key >key.zip").must();
+        assertThat(shell("docker -c temp service ls").err()).contains("unknown to this swarm, or was replaced");
+    }
+
+    @Test
+    void aManagerThatIsCutOffServesNoRemovedUser() throws Exception {
+        add("gone", "--view blog");
+        var open = send(client("gone"), "GET /events");
+        place.inside("two", "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } drop; }; }'".formatted(place.address("one"), place.address("three"))).must();
+        try {
+            Eventually.asserted(() -> place.panal("one", "user", "rm", "gone").must());
+            assertThat(panal("gone", "whoami").err()).contains("cannot check a user's key");
+            awaitEnd(open);
+        } finally {
+            place.inside("two", "nft delete table ip cut").must();
+        }
+        Eventually.asserted(() -> assertThat(panal("gone", "whoami").err()).contains("user gone was removed"));
+        managers.awaitWhole("two");
+    }
+
+    @Test
+    void aFullDiskLosesNoLine() {
+        place.inside("two", "mount -t tmpfs -o size=4k full /var/lib/panal/audit && echo >/var/lib/panal/audit/ballast")
+                .must();
+        try {
+            panal("boss", "node update --label-add full=yes one").must();
+            assertThat(panal("ana", "service scale -d blog_web=1").err()).contains("No space left");
+            Eventually.asserted(() -> assertThat(panal("boss", "doctor").said()).contains("the audit log"));
+        } finally {
+            place.inside("two", "umount -l /var/lib/panal/audit").must();
+        }
+        panal("ana", "service scale -d blog_web=1").must();
+        assertThat(place.inside("two", "cat /var/lib/panal/audit/audit.log").must())
+                .containsPattern("boss.*node.update.*one.*ok");
+    }
+
+    @Test
+    void bothClientsChooseTheSameSwarm() throws IOException {
+        Files.writeString(
+                home.resolve("ssh"),
+                "#!/bin/bash\nDOCKER_HOST=unix://%s exec docker system dial-stdio\n".formatted(place.socket("three")));
+        String one = "unix://" + place.socket("one");
+        for (String client : List.of("docker", "panal")) {
+            assertThat(shell("""
+                    name() { %s "$@" info --format {{.Name}}; }; chmod +x ssh
+                    name; DOCKER_HOST=%2$s DOCKER_CONTEXT=ana name; DOCKER_HOST=%2$s name -c ana; PATH=$PWD:$PATH name -H ssh://me@server
+                    DOCKER_CONTEXT=absent name || echo refused
+                    """.formatted(client, one)).must().lines())
+                    .containsExactly("two", "one", "two", "three", "refused");
+        }
+    }
+
+    @Test
+    void theClientAloneNeedsNeitherRootNorSystemCalls() {
+        assertThat(shell("""
+                work=$(mktemp -d -p /tmp); trap 'rm -rf $work' EXIT; cp -r contexts stack.yml $work; cd $work
+                %s %s client.tgz; tar xf client.tgz; chown -R nobody .
+                sed -i s/--enable-native-access=ALL-UNNAMED/--illegal-native-access=deny/ panal-client/panal
+                for words in "stack deploy -c stack.yml blog" "service logs blog_web"; do
+                    setpriv --reuid nobody env JAVA_HOME=%s DOCKER_CONFIG=. panal-client/panal -c ana $words
+                done
+                """.formatted(
+                                        Path.of("../setup/client.sh").toAbsolutePath(),
+                                        place.launcher().getParent(),
+                                        System.getProperty("java.home")))
+                        .must())
+                .contains("hello");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theDashboardOffersWhatTheKeyMayDo() throws Exception {
+        add("mixed", "--deploy blog --view bank");
+        try (var server = PageServer.start(
+                home.resolve("dashboard.log"),
+                Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_HOST", "", "DOCKER_CONTEXT", "mixed"),
+                "dashboard")) {
+            return server.tests("rights.mjs");
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.panal.web.cluster;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.util.List;
+
+/// What the key with which the dashboard reaches a manager may do. The engine enforces it; the page only offers
+/// less.
+///
+/// @param user empty for Docker, which knows no users
+/// @param deploy names of stacks
+public record OwnRights(String user, boolean admin, List<String> deploy) {
+    public static OwnRights read(DaemonAddress manager) throws IOException {
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            JsonObject own = engine.get("/panal/whoami");
+            return new OwnRights(own.text("Name"), own.isTrue("Rights.Admin"), own.texts("Rights.Deploy"));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return new OwnRights("", true, List.of());
+            }
+            throw refused;
+        }
+    }
+}
