@@ -125,6 +125,24 @@ public record Service(
                                 : next.withBaseVersion(meta.version().index())));
     }
 
+    /// Begins an update of a sleeping service with one task, so that a broken version fails before a request
+    /// comes.
+    public Service awakenedForUpdate(Instant now) {
+        return new Service(
+                id,
+                meta,
+                spec.withScaledCount(1),
+                revision,
+                previousSpec,
+                endpoint,
+                Optional.of(new UpdateStatus(
+                        UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress")),
+                jobStatus,
+                rebalance,
+                deployment,
+                Optional.of(scaling.orElse(Scaling.NONE).stepped(new Scaling.Step(now, 1, "an update is tried: 1"))));
+    }
+
     /// Whether no user has changed it after this version, and the leader has scaled it.
     public boolean isOnlyScaledSince(long version) {
         return version <= meta.version().index()

@@ -238,4 +238,18 @@ class ScalingTest {
                 .asString()
                 .contains("has a writer, service web");
     }
+
+    @ParameterizedTest
+    @CsvSource({"web:2, web:2, COMPLETED", "bad, web:1, ROLLBACK_COMPLETED"})
+    void anUpdateOfASleepingServiceIsTried(String image, String kept, Service.UpdateState end) {
+        create();
+        load(0, 70);
+        assertThat(count()).isZero();
+        cluster.update(web, spec(USUAL, image, "", "'UpdateConfig': {'FailureAction': 'rollback'},"));
+        load(0, 100);
+        assertThat(cluster.service(web).updateStatus().orElseThrow().state()).isEqualTo(end);
+        assertThat(cluster.service(web).spec().taskTemplate())
+                .isEqualTo(usual(kept).taskTemplate());
+        assertThat(count()).isZero();
+    }
 }

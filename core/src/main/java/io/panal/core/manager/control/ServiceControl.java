@@ -121,17 +121,13 @@ final class ServiceControl {
                 && next.spec().equals(service.spec())
                 && revision.id().equals(service.revision());
         next = deployed(isOnlyCount ? service : next, command.deployment(), turn);
+        next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.awakenedForUpdate(turn.now()) : next;
         Answer answer = stored(next, revision, turn, unclaimed);
         return answer instanceof Answer.Done(String id, long version, List<String> warnings)
                 ? new Answer.Done(
                         id,
                         version,
-                        Stream.concat(
-                                        warnings.stream(),
-                                        ScaleChecks.warning(spec, next)
-                                                .filter(_ -> spec.replicas()
-                                                        != service.spec().replicas())
-                                                .stream())
+                        Stream.concat(warnings.stream(), ScaleChecks.warning(service, spec, next).stream())
                                 .toList())
                 : answer;
     }

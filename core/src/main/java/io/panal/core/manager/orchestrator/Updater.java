@@ -190,7 +190,10 @@ final class Updater {
 
     Progress progressOf(Slot slot, Instant since) {
         Optional<Task> attempt = Optional.empty();
-        boolean isBehind = false;
+        // A service that was woken for this update has no old tasks.
+        boolean isBehind = service.scaling()
+                .filter(own -> own.steps().stream().anyMatch(step -> step.at().equals(since)))
+                .isPresent();
         boolean isServed = false;
         for (Task task : slot.tasks()) {
             if (outdated.is(task)) {
