@@ -44,9 +44,10 @@ public record Revision(
                 && extensions.equals(other.extensions().ofTask());
     }
 
-    /// Whether a rollback needs this revision, because nothing else says which image its tag meant.
+    /// Whether a rollback needs this revision, because nothing else has its login, or the image that its tag
+    /// meant.
     public boolean isKeptForRollbackOf(Service service) {
-        return !managerDigest.isEmpty()
+        return !(managerDigest.isEmpty() && registryAuth.isEmpty())
                 && service.previousSpec().filter(this::serves).isPresent();
     }
 

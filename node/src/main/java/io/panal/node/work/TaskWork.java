@@ -303,10 +303,13 @@ public final class TaskWork implements AutoCloseable {
         }
         List<Hook> before = new ArrayList<>();
         for (Hook hook : wanted.orElse(Hooks.NONE).preStart()) {
+            boolean hasLogin = ImageNames.domain(hook.image())
+                    .equals(ImageNames.domain(TaskRequests.container(order).image()));
             before.add(
                     hook.image().isEmpty()
                             ? hook
-                            : hook.from(images.ensure(new TaskImage(hook.image(), order.registryAuth(), ""))));
+                            : hook.from(images.ensure(
+                                    new TaskImage(hook.image(), hasLogin ? order.registryAuth() : "", ""))));
         }
         return order.hooked(wanted.orElse(Hooks.NONE).startingWith(before));
     }

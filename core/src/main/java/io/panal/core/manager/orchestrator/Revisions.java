@@ -7,6 +7,7 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
+import io.panal.core.text.ImageNames;
 import java.util.Optional;
 
 /// Finds the revision for a spec. Uses an existing one if it matches.
@@ -41,7 +42,11 @@ public final class Revisions {
                 ""));
         // The manager that got this request may not be the one that has the image.
         Optional<Revision> ofSameTag = present.filter(own -> own.imageName().equals(plain.imageName()));
-        Revision chosen = plain.authorised(firstOf(access.registryAuth(), present.map(Revision::registryAuth)))
+        // Otherwise whoever may change the image could have the login sent to a server of their own.
+        Optional<Revision> ofSameRegistry = present.filter(
+                        own -> ImageNames.domain(own.imageName()).equals(ImageNames.domain(plain.imageName())))
+                .or(() -> known);
+        Revision chosen = plain.authorised(firstOf(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
                 .withManagerDigest(firstOf(
                         access.managerDigest(), known.or(() -> ofSameTag).map(Revision::managerDigest)));
         return new Choice(chosen.id(), known.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
