@@ -9,7 +9,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/panal-client/lib"
 # The launcher knows which libraries the commands use.
-for jar in $(grep '^ *cli_path=' "$1/panal" | grep -o '[a-z0-9-]*\.jar' | grep -v panal-program); do
+for jar in $(grep '^ *cli_path=' "$1/panal" | grep -o '[a-z0-9-]*\.jar'); do
     cp "$1/lib/$jar" "$work/panal-client/lib/"
 done
 install -m 755 "$here/package/client" "$work/panal-client/panal"

@@ -132,6 +132,7 @@ interface ClusterService {
     updateMessage: string;
     updatedAt: string;
     canRollBack: boolean;
+    scalesByLoad?: true;
     /** Only in a swarm that has users. */
     updatedBy?: string;
     condition: Condition;

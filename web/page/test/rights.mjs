@@ -16,9 +16,9 @@ const offers = async (/** @type {RegExp} */ name) => (await page.getByRole('butt
 
 test('only its own services can be changed and entered', async () => {
     await open('services/bank_web', 'otto');
-    assert.equal(await offers(/scale|shell/i), false);
-    await open('services/blog_web', 'Changed by');
-    assert.equal(await offers(/scale/i), true);
+    assert.equal(await offers(/image|shell/i), false);
+    await open('services/blog_web', 'Last deployed by');
+    assert.equal(await offers(/image/i), true);
     await page.getByRole('button', { name: /shell/i }).first().click();
     await page.locator('.xterm-rows').getByText('#').click({ force: true });
     await page.keyboard.type('echo $TOKEN\n');

@@ -58,7 +58,7 @@ addWords({
     'dashboard.mode.replicated-job': ['job', 'job'],
     'dashboard.mode.global-job': ['job on each node', 'job en cada nodo'],
     'dashboard.completed': ['Completed', 'Terminadas'],
-    'dashboard.changedBy': ['Changed by', 'Modificado por'],
+    'dashboard.changedBy': ['Last deployed by', 'Último despliegue de'],
     'dashboard.changed': ['Changed', 'Modificado'],
     'dashboard.accepts': ['Accepts another task', 'Acepta otra tarea'],
     'dashboard.yes': ['yes', 'sí'],

@@ -30,7 +30,7 @@ export function ofService(scope, service) {
         {
             label: say('picture.scale'),
             icon: 'grid',
-            disabled: service.mode !== 'replicated',
+            disabled: service.mode !== 'replicated' || Boolean(service.scalesByLoad),
             onSelect: () =>
                 withValue(say('picture.scaleWhat', { name }), { label: say('picture.replicas'), value: String(service.wanted), type: 'number', min: 0, max: 10000 }, (count) =>
                     engine.scale(scope, id, Number(count)),

@@ -77,11 +77,6 @@ public final class Cli {
         commands.completeWith(commandLine);
     }
 
-    /// The client alone, without the commands that need Linux or root.
-    public static void main(String[] words) {
-        System.exit(new Cli(List.of()).run(words));
-    }
-
     /// Runs one command line with the process's own streams and environment.
     ///
     /// @return the exit code

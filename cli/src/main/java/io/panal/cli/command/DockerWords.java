@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.client.engine.DockerContexts;
 import io.panal.client.session.CommandFailure;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,13 @@ final class DockerWords {
                     .formatted(program, first));
         }
         String host = session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.usualHost()) : "";
+        try {
+            host = session.context().equals(DockerContexts.DEFAULT)
+                    ? host
+                    : "DOCKER_CONTEXT=%s ".formatted(session.context());
+        } catch (CommandFailure unread) {
+            return unread;
+        }
         return CommandFailure.because(
                 "%s has no command %s. Use the docker client with the same daemon:\n\n  %sdocker %s"
                         .formatted(program, first, host, String.join(" ", words)));

@@ -269,8 +269,11 @@ public final class UserCommands {
         }
         session.err()
                 .printf(
-                        "User %1$s reaches the swarm at %2$s until %3$s. Keep the file secret, and import it:%n  docker context import %1$s FILE%n",
-                        name, port.text("Host"), end);
+                        "User %1$s reaches the swarm at %2$s until %3$s. Keep the file secret, and import it:%n  %4$sdocker context import %1$s FILE%n",
+                        name,
+                        port.text("Host"),
+                        end,
+                        path.toString().contains("/update?") ? "docker context rm -f %s; ".formatted(name) : "");
     }
 
     private static int print(List<JsonObject> users, String format, Session session) throws CommandFailure {

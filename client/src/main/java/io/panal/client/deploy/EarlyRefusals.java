@@ -1,6 +1,8 @@
 package io.panal.client.deploy;
 
+import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.Cluster.ClusterSpec;
@@ -99,6 +101,58 @@ final class EarlyRefusals {
             refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
         }
         return refusals;
+    }
+
+    /// Asks what the swarm would deny to a user who is no administrator.
+    ///
+    /// @return a line for each service
+    static List<String> denials(ParallelRequests requests, Changes changes) throws IOException {
+        ParallelRequests.Work<Boolean> isUser = engine -> {
+            try {
+                return engine.get("/panal/whoami").has("Key");
+            } catch (RefusedException docker) {
+                return false;
+            }
+        };
+        if (changes.services().isEmpty()
+                || !requests.<Boolean>all(List.of(isUser)).getFirst()) {
+            return List.of();
+        }
+        List<String> made =
+                changes.parts().stream().map(DeploymentStep::subject).toList();
+        return requests
+                .all(changes.services().stream()
+                        .<ParallelRequests.Work<String>>map(step -> engine -> denial(engine, step, made))
+                        .toList())
+                .stream()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    private static String denial(EngineClient engine, DeploymentStep step, List<String> made) throws IOException {
+        JsonObject spec = step.spec().copy();
+        JsonObject task = spec.tree("TaskTemplate");
+        task.put(
+                "Networks",
+                task.trees("Networks").stream()
+                        .filter(own -> !made.contains("network " + own.text("Target")))
+                        .map(JsonObject::map)
+                        .toList());
+        for (ObjectKind kind : ObjectKind.FILES) {
+            JsonObject container = task.tree("ContainerSpec");
+            container.put(
+                    kind.references(),
+                    container.trees(kind.references()).stream()
+                            .filter(own -> !own.text(kind.idMember()).isEmpty())
+                            .map(JsonObject::map)
+                            .toList());
+        }
+        try {
+            engine.post("/panal/services/check", spec.map());
+            return "";
+        } catch (RefusedException refused) {
+            return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
+        }
     }
 
     /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.

@@ -36,6 +36,7 @@ record StackChanges(
         List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
         ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
         ofServices.addAll(volumes.refusals());
+        ofServices.addAll(EarlyRefusals.denials(requests, changes));
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 

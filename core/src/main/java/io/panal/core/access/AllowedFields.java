@@ -148,6 +148,6 @@ final class AllowedFields {
                         && !allowed.matcher(label.substring(ServiceExtensions.PREFIX.length()))
                                 .matches())
                 .findFirst()
-                .map("the label "::concat);
+                .map("the unknown or reserved label "::concat);
     }
 }

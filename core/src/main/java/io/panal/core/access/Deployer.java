@@ -21,6 +21,7 @@ import io.panal.core.volume.VolumeSettings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -34,6 +35,7 @@ public record Deployer(User user, View view) {
     private static final int FILE_BYTES_MAX = 16 << 20;
     private static final int SPEC_BYTES_MAX = 64 << 10;
     private static final int VOLUMES_MAX = 200;
+    private static final int ROUTES_MAX = 200;
 
     boolean owns(Stored<?> object) {
         return user.rights().deploys(Stacks.of(object, view));
@@ -55,7 +57,7 @@ public record Deployer(User user, View view) {
         return Optional.of(
                 stack.isEmpty()
                         ? onlyAdministrators("an object without the label " + Deployment.STACK)
-                                + ". `stack deploy` sets that label"
+                                + ". Add `--label %s=STACK`, as `stack deploy` does".formatted(Deployment.STACK)
                         : grantable("the role deploy in stack " + stack, "--deploy " + stack));
     }
 
@@ -108,17 +110,22 @@ public record Deployer(User user, View view) {
     private Optional<String> ofName(String name, Map<String, String> labels) {
         String stack = Stacks.of(labels);
         return ofStack(stack).or(() -> {
-            boolean isOwn = name.startsWith(stack + "_")
-                    && IntStream.range(stack.length() + 1, name.length())
-                            .filter(at -> name.charAt(at) == '_')
-                            .mapToObj(at -> name.substring(0, at))
-                            .allMatch(longer -> user.rights().deploys(longer) || !isStack(longer));
+            boolean isOwn = name.startsWith(stack + "_") && !namesOtherStack(name, stack.length() + 1);
             return isOwn
                     ? Optional.empty()
                     : Optional.of(onlyAdministrators("the Name " + name)
                             + ". Names in this stack begin with %s_, and not with the name of another stack"
                                     .formatted(stack));
         });
+    }
+
+    /// Whether a name begins with that of a foreign stack which has at least so many letters. DNS ignores case.
+    boolean namesOtherStack(String name, int letters) {
+        return IntStream.range(letters, name.length())
+                .filter(at -> name.charAt(at) == '_')
+                .mapToObj(at -> name.substring(0, at))
+                .flatMap(start -> Stream.of(start, start.toLowerCase(Locale.ROOT)))
+                .anyMatch(start -> !user.rights().deploys(start) && isStack(start));
     }
 
     private boolean isStack(String name) {
@@ -150,6 +157,7 @@ public record Deployer(User user, View view) {
         return ofSize(spec)
                 .or(() -> new ServiceRights(this, view, stack).refusal(spec))
                 .or(() -> ofCount(id, spec, stack))
+                .or(() -> ofRoutes(id, spec, stack))
                 .or(() -> VolumeUse.of(
                                 Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
                                 spec.taskTemplate(),
@@ -159,7 +167,7 @@ public record Deployer(User user, View view) {
                         .findFirst());
     }
 
-    private Optional<String> ofSize(Object spec) {
+    public Optional<String> ofSize(Object spec) {
         return Codec.BINARY.write(spec).length > SPEC_BYTES_MAX
                 ? Optional.of(onlyAdministrators("a spec of more than %d KiB".formatted(SPEC_BYTES_MAX >> 10)))
                 : Optional.empty();
@@ -181,6 +189,23 @@ public record Deployer(User user, View view) {
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
                 ? ofName(use.name(), use.labels())
                 : mounting.stream().flatMap(own -> ofUse(own).stream()).findFirst();
+    }
+
+    private Optional<String> ofRoutes(Id<Service> id, ServiceSpec spec, String stack) {
+        int own = spec.routeClaim().routes().size();
+        boolean isTooMany = own > 0
+                && own
+                                + view.servicesOfStack(stack).stream()
+                                        .filter(other -> !other.id().equals(id))
+                                        .mapToInt(other -> other.spec()
+                                                .routeClaim()
+                                                .routes()
+                                                .size())
+                                        .sum()
+                        > ROUTES_MAX;
+        return isTooMany
+                ? Optional.of(onlyAdministrators("more than %d routes in a stack".formatted(ROUTES_MAX)))
+                : Optional.empty();
     }
 
     private Optional<String> ofCount(Id<Service> id, ServiceSpec spec, String stack) {

@@ -43,6 +43,7 @@ public enum Operation {
 
     SERVICE_LIST("GET /services", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
     SERVICE_CREATE("POST /services/create", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
+    SERVICE_CHECK("POST /panal/services/check", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
     SERVICE_INSPECT("GET /services/{id}", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
     SERVICE_UPDATE("POST /services/{id}/update", Right.DEPLOY, Subject.SERVICE, Place.CLUSTER),
     SERVICE_REMOVE("DELETE /services/{id}", Right.DEPLOY, Subject.SERVICE, Place.CLUSTER),
@@ -185,7 +186,7 @@ public enum Operation {
     public boolean isAudited() {
         return switch (this) {
             case CONTAINER_EXPORT, CONTAINER_COPY_FROM, SWARM_UNLOCK_KEY -> true;
-            case CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
+            case SERVICE_CHECK, CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
         };
     }

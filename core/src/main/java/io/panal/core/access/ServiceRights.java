@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 /// @param stack the service's
 record ServiceRights(Deployer deployer, View view, String stack) {
     private static final Pattern OF_KERNEL =
-            Pattern.compile("[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
+            Pattern.compile("(?s)[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");
 
     /// @return why it is refused, with the field and who can grant it
     Optional<String> refusal(ServiceSpec spec) {
@@ -44,7 +45,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> spec.taskTemplate().containerSpec().flatMap(this::container))
                 .or(() -> first(
                         Stream.concat(spec.networks().stream(), spec.taskTemplate().networks().stream()),
-                        this::network))
+                        own -> network(own).or(() -> aliases(spec, own))))
                 .or(() -> first(spec.ports().stream(), this::port))
                 .or(() -> traefik(spec))
                 .or(() -> routes(spec))
@@ -169,6 +170,24 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.grantable(field, "--networks " + name));
     }
 
+    /// In a network of others, an alias would get a share of the requests to their names.
+    private Optional<String> aliases(ServiceSpec spec, TaskSpec.NetworkTarget wanted) {
+        if (!wanted.driverOpts().isEmpty()) {
+            return Optional.of(deployer.onlyAdministrators("Networks.DriverOpts"));
+        }
+        Predicate<String> isOwn = alias -> spec.name().equals(stack + "_" + alias)
+                && !alias.contains(".")
+                && !deployer.namesOtherStack(alias, 0)
+                && view.serviceNamed(alias).stream()
+                        .flatMap(other -> other.spec().wantedNetworks().stream())
+                        .noneMatch(own -> own.target().equals(wanted.target()));
+        return view.networks()
+                .find(new Id<>(wanted.target()))
+                .filter(network -> !deployer.owns(network))
+                .flatMap(_ -> wanted.aliases().stream().filter(isOwn.negate()).findFirst())
+                .map(alias -> deployer.onlyAdministrators("%s among the Aliases in a shared network".formatted(alias)));
+    }
+
     private Optional<String> port(PortConfig port) {
         String number = Integer.toString(port.publishedPort());
         if (port.publishedPort() == 0) {
@@ -194,8 +213,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
             return Optional.of(
                     deployer.onlyAdministrators("a rule in Traefik's labels from which Panal takes no route"));
         }
-        return RouteLink.DEFINES
-                .namesOf(spec)
+        return Stream.concat(
+                        RouteLink.DEFINES.namesOf(spec),
+                        spec.routeClaim().routers().stream().flatMap(router -> router.middlewares().stream()))
                 .filter(name -> !name.replace('-', '_').startsWith(stack.replace('-', '_') + "_")
                         || !view.servicesLinked(RouteLink.DEFINES, name).stream()
                                 .allMatch(deployer::owns))

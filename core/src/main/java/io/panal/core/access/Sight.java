@@ -5,7 +5,6 @@ import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
-import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
@@ -13,12 +12,16 @@ import io.panal.core.store.View;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// What a user who is no administrator sees of the swarm.
-public record Sight(User.Rights rights, View view) {
+///
+/// @param rights the user's, or fewer
+public record Sight(User user, User.Rights rights, View view) {
     private static final List<String> OF_INFO = List.of(
             "ID",
             "Name",
@@ -32,13 +35,37 @@ public record Sight(User.Rights rights, View view) {
             "DefaultRuntime",
             "Swarm");
 
+    private static final Pattern OPEN_LABELS = Pattern.compile(Pattern.quote(Deployment.STACK)
+            + "|io\\.panal\\.(scale\\..*|backup\\.(schedule|timezone|keep)|volume\\.move)");
+    private static final Pattern COMMAND =
+            Pattern.compile("(?s)(?<=command |exec: )\".*?(?= ended with exit code [0-9]|$)");
+
+    /// A filter would confirm a guess of a hidden value, so it finds only what the user deploys.
+    ///
+    /// @param labels the request's filters, as `NAME` or `NAME=VALUE`
+    public Sight withFilters(List<String> labels) {
+        boolean isGuess = labels.stream()
+                .anyMatch(label -> label.contains("=")
+                        && !OPEN_LABELS.matcher(label.split("=", 2)[0]).matches());
+        return isGuess
+                ? new Sight(
+                        user, new User.Rights(false, List.of(), rights.deploy(), rights.grants(), rights.tasks()), view)
+                : this;
+    }
+
+    /// An error without the command that it quotes.
+    private static String withoutCommand(String error) {
+        return COMMAND.matcher(error).replaceAll("(hidden)");
+    }
+
     public boolean sees(Stored<?> object) {
         String stack = Stacks.of(object, view);
         return switch (object) {
             case Node _ -> true;
             case Secret secret ->
                 rights.deploys(stack)
-                        || rights.grants().secrets().contains(secret.spec().name());
+                        || rights.grants().secrets().contains(secret.spec().name())
+                        || rights.grants().repositories().contains(secret.spec().name());
             case Config _ -> rights.deploys(stack);
             case Network network ->
                 rights.views(stack)
@@ -143,8 +170,12 @@ public record Sight(User.Rights rights, View view) {
         JsonNode object = problem.path("Object");
         String type = object.path("Type").asString("");
         if (List.of("service", "route", "volume").contains(type)) {
-            return sees(
-                    type.equals("volume") ? type : "service", object.path("ID").asString(""));
+            var found = Optional.of(object.path("ID").asString(""))
+                    .filter(id -> !id.isEmpty())
+                    .flatMap(id -> view.find(type.equals("volume") ? type : "service", id))
+                    .filter(this::sees);
+            found.filter(own -> !rights.deploys(Stacks.of(own, view))).ifPresent(_ -> withoutValues(problem));
+            return found.isPresent();
         }
         String name = type.equals("node") ? "node " + object.path("Name").asString("") : "the swarm";
         problem.put(
@@ -163,11 +194,15 @@ public record Sight(User.Rights rights, View view) {
         }
         if (node.path("Labels") instanceof ObjectNode labels) {
             List.copyOf(labels.propertyNames()).stream()
-                    .filter(name -> !name.equals(Deployment.STACK) && !name.startsWith(ScalePolicy.PREFIX))
+                    .filter(name -> !OPEN_LABELS.matcher(name).matches())
                     .forEach(name -> labels.put(name, ""));
         }
         if (node instanceof ObjectNode object) {
             object.remove(List.of("Options", "DriverOpts"));
+            Stream.of("Err", "Cause")
+                    .filter(object::has)
+                    .forEach(name ->
+                            object.put(name, withoutCommand(object.path(name).asString(""))));
         }
         node.forEach(Sight::withoutValues);
     }

@@ -88,6 +88,7 @@ public final class ClusterApi {
             case USER_UPDATE -> UserCalls.update(ask, name);
             case USER_REMOVE -> UserCalls.remove(ask, name);
             case SERVICE_LIST -> ServiceCalls.list(ask);
+            case SERVICE_CHECK -> ServiceCalls.check(ask);
             case SERVICE_CREATE -> ServiceCalls.create(ask);
             case SERVICE_INSPECT -> ServiceCalls.inspect(ask, name);
             case SERVICE_UPDATE -> ServiceCalls.update(ask, name);

@@ -1,5 +1,6 @@
 package io.panal.core.api;
 
+import io.panal.core.access.Deployer;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
@@ -11,8 +12,10 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.text.Printable;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -57,6 +60,23 @@ final class ServiceCalls {
     static Answered inspect(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
         return Answered.json(200, ApiJson.service(service, ask.query().isSet("insertDefaults")));
+    }
+
+    /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.
+    static Answered check(Ask ask) {
+        ServiceSpec spec = SpecTrees.read(
+                resolved(ask, Bodies.fitted(ask.request(), ServiceSpec.class).tree()));
+        ServiceRules.check(spec);
+        var none = new UnclaimedVolumes();
+        return ask.sight()
+                .map(sight -> new Deployer(sight.user(), ask.view()))
+                .flatMap(deployer -> ask.view()
+                        .serviceNamed(spec.name())
+                        .filter(ask::sees)
+                        .map(service -> deployer.ofChange(service, spec, none))
+                        .orElseGet(() -> deployer.ofNew(new Id<>(ask.freshName().get()), spec, none)))
+                .map(why -> Answered.refused(403, why))
+                .orElseGet(() -> Answered.json(200, Map.of()));
     }
 
     static ApiResult create(Ask ask) {

@@ -1,5 +1,6 @@
 package io.panal.core.route;
 
+import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
@@ -14,10 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,13 +40,29 @@ public final class Routes {
 
     /// The routes that nodes serve for a service, or why they serve none.
     public static RouteClaim served(ServiceSpec spec, View view) {
-        return resolver(view).resolve(spec, users(spec, view));
+        return resolver(spec, view).resolve(spec, users(spec, view));
     }
 
-    private static RouteResolver resolver(View view) {
+    private static boolean isConfined(Service service) {
+        return service.deployment().filter(Deployment::isConfined).isPresent();
+    }
+
+    /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
+    private static RouteResolver resolver(ServiceSpec asker, View view) {
+        Predicate<Service> isNear = other -> Objects.equals(
+                        other.spec().labels().get(Deployment.STACK),
+                        asker.labels().get(Deployment.STACK))
+                || (!isConfined(other)
+                        && view.serviceNamed(asker.name())
+                                .filter(Routes::isConfined)
+                                .isEmpty());
         return new RouteResolver(
                 view.httpsSettings(),
                 (link, name) -> view.servicesLinked(link, name).stream()
+                        .filter(other -> link == RouteLink.COVERS
+                                || (link == RouteLink.IS_CALLED
+                                        && other.spec().name().equals(name))
+                                || isNear.test(other))
                         .map(Service::spec)
                         .toList());
     }
@@ -74,7 +93,7 @@ public final class Routes {
                         RouteClaim.authServices(
                                         asker.labels(), view.httpsSettings().readsTraefikLabels())
                                 .stream()
-                                .filter(auth -> resolver(view)
+                                .filter(auth -> resolver(asker, view)
                                         .authService(auth.service(), asker)
                                         .equals(Optional.of(spec.name()))))
                 .map(RouteRule.ForwardAuth::port)

@@ -11,15 +11,18 @@ import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Service;
 import io.panal.core.model.User;
+import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +133,9 @@ class DeployerTest {
                 Ulimits | container | 'Ulimits':[{'Name':'rtprio','Soft':1,'Hard':1}]
                 ContainerSpec.Labels | container | 'Labels':{'com.docker.stack.namespace':'bank'}
                 --networks bank_a | task | 'Networks':[{'Target':'bank_a'}]
+                Aliases | task | 'Networks':[{'Target':'shared','Aliases':['bank_web']}]
+                Target | container | 'Mounts':[{'Type':'tmpfs','Target':'/dev/x\\n'}]
+                middleware bank-h | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.routers.a.middlewares':'bank-h','traefik.http.services.a.loadbalancer.server.port':'80'
                 network host | task | 'Networks':[{'Target':'host'}]
                 DriverOpts | task | 'Networks':[{'Target':'shop_a','DriverOpts':{'com.docker.network.endpoint.ifname':'web0'}}]
                 LogDriver | task | 'LogDriver':{'Name':'syslog','Options':{'syslog-address':'udp://127.0.0.1:514'}}
@@ -188,7 +194,7 @@ class DeployerTest {
                                         file("Secret", "shared"),
                                         file("Config", "shop_a"))))));
         for (String spec : List.of(
-                spec("task", "'Networks':[{'Target':'shop_a'},{'Target':'shared'}]"),
+                spec("task", "'Networks':[{'Target':'shop_a'},{'Target':'shared','Aliases':['web']}]"),
                 spec("labels", "'io.panal.https':'a.shop.test:80'"),
                 spec(
                         "service",
@@ -231,5 +237,37 @@ class DeployerTest {
                         "/networks/create",
                         "{'Name':'shop_b','Driver':'overlay','Labels':{%s},%s}".formatted(OF_SHOP, member)),
                 member.split("'", 3)[1]);
+    }
+
+    @Test
+    void aStoredLoginStaysWithItsRegistry() {
+        var creation = (Command.CreateService)
+                command("web", "/services/create", spec("", "").replace("'web'", "'corp.test/web'"));
+        done(new Command.CreateService(creation.id(), creation.spec(), "login"));
+        Supplier<String> login = () -> cluster.view
+                .revisions()
+                .require(cluster.service(creation.id()).revision())
+                .registryAuth();
+        done(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'corp.test/web:2'")));
+        assertThat(login.get()).isEqualTo("login");
+        done(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'127.0.0.1:8090/x'")));
+        assertThat(login.get()).isEmpty();
+        cluster.settle();
+        done(command("rollback", "/services/shop_web/update", spec("", "")));
+        assertThat(login.get()).isEqualTo("login");
+    }
+
+    @Test
+    void aDeployersAliasIsNobodyElsesAuthService() {
+        String network = "'Networks':[{'Target':'shared','Aliases':['web']}]";
+        var guarded = (Command.CreateService) command(
+                "guarded",
+                "/services/create",
+                spec("task", network)
+                        .replace("shop_web", "bank_site")
+                        .replace("'shop'", "'bank','io.panal.https':'bank.test:80','io.panal.https.auth':'web:80/'"));
+        var creation = (Command.CreateService) command("web", "/services/create", spec("task", network));
+        done(creation.withDeployment(Deployment.NONE.withAuthor(new Deployment.Author("ana", true))));
+        assertThat(Routes.served(guarded.spec(), cluster.view).problem()).contains("auth service web is not found");
     }
 }

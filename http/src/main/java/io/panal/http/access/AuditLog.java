@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,13 @@ public final class AuditLog {
     private static final int REFUSALS_A_MINUTE = 200;
     private static final int OF_STRANGERS_A_MINUTE = 10;
 
+    private static final int CHANGES_A_MINUTE = 600;
+    /// Refusals have their own files, so that they never push a change out.
+    private static final String REFUSALS = "refused.log";
+    private static final String CHANGES = "audit.log";
+
     private final Path directory;
+    private final Map<String, Integer> changes = new HashMap<>();
     private final Deque<AuditLine> waiting = new ArrayDeque<>();
     private final Map<String, Integer> refusals = new HashMap<>();
 
@@ -51,12 +58,22 @@ public final class AuditLog {
         this.directory = directory;
     }
 
-    private Path file(int age) {
-        return directory.resolve(age == 0 ? "audit.log" : "audit.log." + age);
+    private Path file(String name, int age) {
+        return directory.resolve(age == 0 ? name : name + "." + age);
+    }
+
+    private static boolean isRefusal(AuditLine line) {
+        return line.status() / 100 == 4;
+    }
+
+    /// Whether a user must wait before the next change, because no line about a change is left out.
+    synchronized boolean isOverBudget(String user) {
+        return !minute.isOver() && changes.getOrDefault(user, 0) >= CHANGES_A_MINUTE;
     }
 
     synchronized void add(AuditLine line) {
-        boolean isFlood = line.result().equals("denied")
+        changes.merge(line.user(), isRefusal(line) ? 0 : 1, Integer::sum);
+        boolean isFlood = isRefusal(line)
                 && refusals.merge(line.user(), 1, Integer::sum)
                         > (line.status() == 401 ? OF_STRANGERS_A_MINUTE : REFUSALS_A_MINUTE);
         if (isFlood || waiting.size() >= WAITING_MAX) {
@@ -86,6 +103,7 @@ public final class AuditLog {
                     0)));
             omitted.clear();
             refusals.clear();
+            changes.clear();
             minute = Deadline.after(Duration.ofMinutes(1));
         }
         try {
@@ -94,7 +112,7 @@ public final class AuditLog {
             }
             failure = "";
         } catch (IOException full) {
-            String why = "the audit log %s cannot be written: %s".formatted(file(0), full.getMessage());
+            String why = "the audit log %s cannot be written: %s".formatted(directory, full.getMessage());
             if (failure.isEmpty()) {
                 LOG.log(WARNING, why);
             }
@@ -105,17 +123,18 @@ public final class AuditLog {
 
     /// Not by a channel, which the interrupt of a client that has left would close.
     private void append(AuditLine line) throws IOException {
-        long length = file(0).toFile().length();
+        String name = isRefusal(line) ? REFUSALS : CHANGES;
+        long length = file(name, 0).toFile().length();
         if (length == 0) {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
         for (int age = FILES - 1; length > FILE_BYTES_MAX && age > 0; age--) {
-            if (Files.exists(file(age - 1))) {
-                Files.move(file(age - 1), file(age), StandardCopyOption.REPLACE_EXISTING);
+            if (Files.exists(file(name, age - 1))) {
+                Files.move(file(name, age - 1), file(name, age), StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        try (var out = new RandomAccessFile(file(0).toFile(), "rw")) {
+        try (var out = new RandomAccessFile(file(name, 0).toFile(), "rw")) {
             // A full disk or a loss of power may have left half a line.
             out.seek(Math.max(0, out.length() - 1));
             int last = out.read();
@@ -130,9 +149,18 @@ public final class AuditLog {
         synchronized (this) {
             found = new ArrayList<>(waiting.stream().filter(wanted).toList());
         }
+        found.addAll(read(CHANGES, wanted, count));
+        found.addAll(read(REFUSALS, wanted, count));
+        found.sort(Comparator.comparing(AuditLine::time));
+        return found.subList(Math.max(0, found.size() - count), found.size());
+    }
+
+    private List<AuditLine> read(String name, Predicate<AuditLine> wanted, int count) throws IOException {
+        List<AuditLine> found = new ArrayList<>();
         for (int age = 0; age < FILES && found.size() < count; age++) {
             Deque<AuditLine> last = new ArrayDeque<>();
-            try (Stream<String> lines = Files.exists(file(age)) ? Files.lines(file(age), ISO_8859_1) : Stream.empty()) {
+            try (Stream<String> lines =
+                    Files.exists(file(name, age)) ? Files.lines(file(name, age), ISO_8859_1) : Stream.empty()) {
                 lines.flatMap(AuditLog::parsed).filter(wanted).forEach(line -> {
                     last.add(line);
                     if (last.size() > count) {
@@ -142,7 +170,7 @@ public final class AuditLog {
             }
             found.addAll(0, last);
         }
-        return found.subList(Math.max(0, found.size() - count), found.size());
+        return found;
     }
 
     private static Stream<AuditLine> parsed(String line) {

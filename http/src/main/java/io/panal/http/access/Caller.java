@@ -11,6 +11,7 @@ import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
 import io.panal.kernel.crypto.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /// Who has sent the request that this thread answers, and what the audit log will say about it.
@@ -27,6 +29,9 @@ public final class Caller {
     /// The header in which a manager names the caller of a request that it passes on.
     public static final String HEADER = "X-Panal-Caller";
     private static final int NAME_MAX = 200;
+    /// The largest config fits, in base 64.
+    private static final int BODY_BYTES_MAX = 1_500_000;
+    private static final int BODY_VALUES_MAX = 5_000;
 
     final Call call;
     private final String route;
@@ -39,6 +44,7 @@ public final class Caller {
     /// Whether its 404 hides something that exists.
     boolean isDenied;
     boolean isWritten;
+    List<String> labelFilters = List.of();
     private volatile boolean hasSubmitted;
 
     Caller(String route, Call call, boolean isRelayed) {
@@ -64,6 +70,21 @@ public final class Caller {
         }
         JsonNode tree = answer instanceof JsonNode own ? own : Codec.JSON.tree(answer);
         return sight.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
+    }
+
+    /// A few bytes of JSON can become an object of hundreds, so a user's body is measured before it is parsed.
+    public static void requireSmall(byte[] json) throws HttpRefusal {
+        if (CURRENT.isBound()
+                && current().limited().isPresent()
+                && (json.length > BODY_BYTES_MAX
+                        || IntStream.range(0, json.length)
+                                        .filter(at -> ",{[".indexOf(json[at]) >= 0)
+                                        .count()
+                                > BODY_VALUES_MAX)) {
+            throw new HttpRefusal(
+                    413,
+                    "a user's request has at most %d bytes and %d values".formatted(BODY_BYTES_MAX, BODY_VALUES_MAX));
+        }
     }
 
     void identified(Optional<User> known, Optional<View> confirmed) {
@@ -92,7 +113,7 @@ public final class Caller {
     }
 
     public Optional<Sight> sight() {
-        return limited().map(own -> new Sight(own.rights(), view.orElseThrow()));
+        return limited().map(own -> new Sight(own, own.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
     /// As in [AuditLine#user].
@@ -158,6 +179,10 @@ public final class Caller {
 
     /// For a route outside the table, from its words: `POST /containers/{name}/start` is `container.start`.
     String action() {
+        if (operation().equals(Optional.of(Operation.SERVICE_UPDATE))
+                && call.query().text("rollback").equals("previous")) {
+            return "service.rollback";
+        }
         return operation()
                 .map(Operation::action)
                 .orElseGet(() -> route.isEmpty()
@@ -184,17 +209,22 @@ public final class Caller {
                 : exchange.peer()
                         .map(peer -> peer.getAddress().getHostAddress())
                         .orElse("socket");
+        // `panal stack deploy` compares a secret by an update that must fail.
+        boolean isComparison = result.equals("failed")
+                && status <= 500
+                && action().equals("secret.update")
+                && changed.fields().isEmpty();
         return new AuditLine(
                 Instant.now(),
                 "",
                 name(),
                 key,
                 from,
-                action(),
+                isComparison ? "secret.compare" : action(),
                 Printable.line(changed.object(), NAME_MAX),
                 Printable.line(changed.stack(), NAME_MAX),
                 changed.fields(),
-                result,
+                isComparison ? "ok" : result,
                 status);
     }
 }

@@ -4,7 +4,9 @@ import io.panal.core.access.Deployer;
 import io.panal.core.access.Operation;
 import io.panal.core.access.Sight;
 import io.panal.core.access.Stacks;
+import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ChangedFields;
+import io.panal.core.api.Filters;
 import io.panal.core.api.Lookup;
 import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
@@ -29,6 +31,7 @@ import java.util.concurrent.Semaphore;
 /// The one place where a request of the Engine API is let in or refused, and where its audit line is written.
 public final class Gate {
     private static final int REQUESTS_OF_A_USER = 100;
+    private static final int TARGET_CHARACTERS_MAX = 32 << 10;
 
     /// Without word from a leader for so long, a user's open requests end: the user may have been removed.
     private static final Duration LEASE = Duration.ofSeconds(5);
@@ -171,7 +174,18 @@ public final class Gate {
         if (caller.limited().isEmpty()) {
             return call;
         }
+        if (call.exchange().target().length() > TARGET_CHARACTERS_MAX) {
+            throw new HttpRefusal(
+                    414,
+                    "a user's request has at most %d characters in its path and query"
+                            .formatted(TARGET_CHARACTERS_MAX));
+        }
         requireRight(caller, asked, object);
+        caller.labelFilters = labelFilters(call);
+        if (caller.isAudited() && audit.isOverBudget(caller.name())) {
+            throw new HttpRefusal(
+                    429, "user %s has made too many changes: try again in a minute".formatted(caller.name()));
+        }
         Optional<String> unrecorded = caller.isAudited() ? audit.problem() : Optional.empty();
         if (unrecorded.isPresent()) {
             throw new HttpRefusal(503, unrecorded.get() + ". Until then, only administrators change anything here");
@@ -183,6 +197,14 @@ public final class Gate {
                 .orElse(call);
     }
 
+    private static List<String> labelFilters(Call call) throws HttpRefusal {
+        try {
+            return List.copyOf(Filters.of(call.query()).all("label"));
+        } catch (ApiRefusal wrong) {
+            throw new HttpRefusal(wrong.status(), wrong.message());
+        }
+    }
+
     private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
         Sight sight = caller.sight().orElseThrow();
@@ -190,7 +212,10 @@ public final class Gate {
         if (right == Operation.Right.ADMIN || right == Operation.Right.HIDDEN) {
             throw new HttpRefusal(
                     right == Operation.Right.ADMIN ? 403 : 404,
-                    "user %s may not do %s: only an administrator may".formatted(user.name(), caller.action()));
+                    "user %s may not do %s: only an administrator may".formatted(user.name(), caller.action())
+                            + (caller.call.path().startsWith("/volumes")
+                                    ? ". Use `panal volume` for a stack's volumes"
+                                    : ""));
         }
         Operation.Subject subject = caller.operation().orElseThrow().subject();
         if (subject != Operation.Subject.NONE

@@ -133,7 +133,8 @@ public final class FileHandle implements Closeable {
                 statx.get(JAVA_LONG, 96) * 1_000_000_000 + statx.get(JAVA_INT, 104));
     }
 
-    /// The inode of a name in this directory, with one system call instead of a handle's three; empty for a directory.
+    /// The inode of a name in this directory, with one system call instead of a handle's three; empty for a
+    /// directory.
     Optional<Inode> inodeOfFile(byte[] name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment statx = arena.allocate(256, 8);

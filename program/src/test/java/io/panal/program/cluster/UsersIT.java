@@ -295,7 +295,11 @@ class UsersIT {
     void aManagerThatIsCutOffServesNoRemovedUser() throws Exception {
         add("gone", "--view blog");
         var open = send(client("gone"), "GET /events");
-        place.inside("two", "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } drop; }; }'".formatted(place.address("one"), place.address("three"))).must();
+        place.inside(
+                        "two",
+                        "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } drop; }; }'"
+                                .formatted(place.address("one"), place.address("three")))
+                .must();
         try {
             Eventually.asserted(() -> place.panal("one", "user", "rm", "gone").must());
             assertThat(panal("gone", "whoami").err()).contains("cannot check a user's key");
@@ -313,12 +317,12 @@ class UsersIT {
                 .must();
         try {
             panal("boss", "node update --label-add full=yes one").must();
-            assertThat(panal("ana", "service scale -d blog_web=1").err()).contains("No space left");
+            assertThat(panal("ana", "service update -d blog_web").err()).contains("No space left");
             Eventually.asserted(() -> assertThat(panal("boss", "doctor").said()).contains("the audit log"));
         } finally {
             place.inside("two", "umount -l /var/lib/panal/audit").must();
         }
-        panal("ana", "service scale -d blog_web=1").must();
+        panal("ana", "service update -d blog_web").must();
         assertThat(place.inside("two", "cat /var/lib/panal/audit/audit.log").must())
                 .containsPattern("boss.*node.update.*one.*ok");
     }
@@ -365,5 +369,50 @@ class UsersIT {
                 "dashboard")) {
             return server.tests("rights.mjs");
         }
+    }
+
+    @Test
+    void aDeploymentThatWouldBeDeniedChangesNothing() {
+        Ran ran = shell(
+                "echo 'services: {a: {image: web}, b: {image: web, volumes: [/srv:/srv]}}' | panal -c ana stack deploy --resolve-image never -c - blog");
+        assertThat(ran.err()).contains("service blog_b", "Mounts.Type bind");
+        assertThat(panal("root", "service ls").must()
+                        + panal("root", "network ls").must())
+                .doesNotContain("blog_a", "blog_default");
+    }
+
+    @Test
+    void aGrantedRepositoryServesAVolumeButCannotBeRead() {
+        add("saver", "--deploy saved --backup-to backups");
+        String deploy =
+                "echo 'services: {a: {image: web, %s volumes: [a:/a], deploy: {replicas: 0}}}\nsecrets: {backups: {external: true}}\nvolumes: {a: {labels: {io.panal.backup.to: backups}}}' | panal -c saver stack deploy --resolve-image never -c - saved";
+        shell("printf 'RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=x' | docker secret create backups -; "
+                        + deploy.formatted(""))
+                .must();
+        assertThat(shell(deploy.formatted("secrets: [backups],")).err()).contains("--secrets backups");
+    }
+
+    @Test
+    void aViewerCannotGuessTheValueOfALabel() {
+        String guess = "service ls -q -f label=com.docker.stack.image=" + managers.image();
+        assertThat(panal("ana", guess).must()).isNotEmpty();
+        assertThat(panal("vera", guess).must()).isEmpty();
+    }
+
+    @Test
+    void aBodyOfManyValuesIsRefusedAndRefusalsHaveTheirOwnFile() throws Exception {
+        add("noisy", "--deploy noise");
+        try (HttpClient client = client("noisy")) {
+            var large = HttpRequest.newBuilder(
+                            URI.create("https://%s:2386/services/create".formatted(place.address("two"))))
+                    .POST(HttpRequest.BodyPublishers.ofString("[" + "{},".repeat(9_999) + "{}]"));
+            assertThat(client.send(large.build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(413);
+            send(client, "DELETE /services/absent").body().close();
+        }
+        assertThat(place.inside("two", "grep -lr '.User.:.noisy' /var/lib/panal/audit")
+                        .must())
+                .isEqualTo("/var/lib/panal/audit/refused.log");
     }
 }

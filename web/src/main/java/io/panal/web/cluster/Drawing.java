@@ -1,6 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.ScalePolicy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -68,6 +69,9 @@ final class Drawing {
         drawn.put("updatedAt", service.text("UpdatedAt"));
         if (service.has("UpdatedBy")) {
             drawn.put("updatedBy", service.text("UpdatedBy"));
+        }
+        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
+            drawn.put("scalesByLoad", true);
         }
         drawn.put("canRollBack", service.has("PreviousSpec"));
         JsonObject container = service.tree("Spec.TaskTemplate.ContainerSpec");

@@ -61,14 +61,16 @@ final class UserControl {
         }
         var deployer = new Deployer(user.get(), view);
         return switch (asked.command()) {
-            case Command.CreateService create -> deployer.ofNew(create.id(), create.spec(), unclaimed);
+            case Command.CreateService create ->
+                deployer.ofSize(create).or(() -> deployer.ofNew(create.id(), create.spec(), unclaimed));
             case Command.UpdateService update ->
                 view.services()
                         .find(update.id())
                         .flatMap(service -> deployer.ofChange(
                                 service,
                                 update.rollback() ? service.previousSpec().orElse(service.spec()) : update.spec(),
-                                unclaimed));
+                                unclaimed))
+                        .or(() -> deployer.ofSize(update));
             case Command.RemoveService remove ->
                 view.services().find(remove.id()).flatMap(deployer::ofUse);
             case Command.CreateNetwork create -> deployer.ofNew(create.spec());

@@ -124,6 +124,7 @@ public final class JsonBodies {
     public static String text(Call call) throws IOException {
         String type = call.exchange().header("Content-Type").orElse("");
         byte[] body = call.exchange().bodyBytes();
+        Caller.requireSmall(body);
         String media = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
         if (body.length > 0 && !media.isEmpty() && !media.equals(Exchange.JSON)) {
             throw new HttpRefusal(
