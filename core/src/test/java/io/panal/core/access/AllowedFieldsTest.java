@@ -22,7 +22,9 @@ class AllowedFieldsTest {
     /// The paths of a record's fields that are not allowed, in lower case.
     private static Stream<String> others(String path, Type type, Set<String> allowed) {
         List<String> known = allowed.stream()
-                .map(own -> own.toLowerCase(Locale.ROOT).replace("_dir", "directory").replace("_", ""))
+                .map(own -> own.toLowerCase(Locale.ROOT)
+                        .replace("_dir", "directory")
+                        .replace("_", ""))
                 .toList();
         if (known.contains(path)) {
             return Stream.empty();
