@@ -209,22 +209,17 @@ public final class Caller {
                 : exchange.peer()
                         .map(peer -> peer.getAddress().getHostAddress())
                         .orElse("socket");
-        // `panal stack deploy` compares a secret by an update that must fail.
-        boolean isComparison = result.equals("failed")
-                && status <= 500
-                && action().equals("secret.update")
-                && changed.fields().isEmpty();
         return new AuditLine(
                 Instant.now(),
                 "",
                 name(),
                 key,
                 from,
-                isComparison ? "secret.compare" : action(),
+                action(),
                 Printable.line(changed.object(), NAME_MAX),
                 Printable.line(changed.stack(), NAME_MAX),
                 changed.fields(),
-                isComparison ? "ok" : result,
+                result,
                 status);
     }
 }

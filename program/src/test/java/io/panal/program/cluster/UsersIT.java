@@ -143,7 +143,6 @@ class UsersIT {
                         home,
                         line -> line.replace("image: nginx", "image: " + managers.image())))
                 .must();
-        System.out.println(said);
         assertThat(said).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
     }
 
