@@ -21,25 +21,116 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
     private static final int TEXT_CHARACTERS_MAX = 1000;
 
     /// What was checked. Causes come before what usually follows from them.
+    ///
+    /// The comment of each constant is its entry in the manual, `docs/reference/problems.md`, which
+    /// `panal doctor` points to; links are relative to that page.
     public enum Kind {
+        /// A part of the node's daemon stands still, or the daemon does not answer at all. New tasks avoid
+        /// the node.
+        ///
+        /// Read `journalctl -u panal` on that node, and run `systemctl restart panal`. Containers keep
+        /// running meanwhile.
         DAEMON,
+        /// containerd does not answer, a container's shim is stopped or has not reported the container's end,
+        /// or a task has been paused for a minute. While containerd does not answer, no container starts or
+        /// stops, and new tasks avoid the node.
+        ///
+        /// Run the command that the message names. If you kill containerd, the daemon starts another one, and
+        /// containers keep running.
         RUNTIME,
+        /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
+        /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with a full disk cannot vote.
+        ///
+        /// Run `docker system df` on that node, and [free some space](nodes.md#disk-space).
         DISK,
+        /// The containers' share of the memory, or the host's memory, is nearly used up; new tasks then avoid
+        /// the node. Or the kernel has killed a process of a running container in the last ten minutes, which
+        /// is only a note if that container has a limit of its own.
+        ///
+        /// Find the container with `docker stats`, give its service a memory limit, or add a node.
         MEMORY,
+        /// At most 20 processes are left for containers. New tasks avoid the node.
+        ///
+        /// Find the container with `docker stats`, and give its service a limit with `--limit-pids`.
         PROCESSES,
+        /// The host's clock is not synchronised, or differs from the leader's by 10 seconds. If most nodes
+        /// differ, the message names the leader. Certificates and schedules depend on the clock.
+        ///
+        /// Run `timedatectl set-ntp true` on that node.
         CLOCK,
+        /// Another program uses a port that the swarm or a service needs on this node.
+        ///
+        /// Stop that program, or [give Panal another port](joining.md#ports-in-use). The node takes a
+        /// published port within seconds after it becomes free.
         PORTS,
+        /// A firewall blocks Panal's packets, a subnet is taken, or the node forwards packets for strangers.
+        ///
+        /// Run `panal doctor --fix` on that node. `panal network doctor` compares its kernel with what the
+        /// swarm wants.
         NETWORKS,
+        /// The node is locked, a file of its swarm is damaged, or it reaches no leader.
+        ///
+        /// Run `docker swarm unlock` on a locked manager. Otherwise see [Membership](nodes.md#membership) and
+        /// [Repair a damaged node](../guides/damaged-files.md).
         MEMBERSHIP,
+        /// A certificate of the swarm has not been renewed in time.
+        ///
+        /// Check the clocks, and the [external CA](../guides/external-ca.md) if you use one. A node whose
+        /// certificate has expired must [join again](nodes.md#membership).
         CERTIFICATES,
+        /// Packets through the ingress network are lost between two nodes. Each node tries up to four others.
+        /// New tasks avoid a node that reaches none of them.
+        ///
+        /// Open [UDP port 4789](firewalls.md#ports-between-servers) between the nodes. If a node is behind
+        /// NAT, [connect the nodes by WireGuard](../guides/wireguard.md).
         PEERS,
+        /// The swarm has no leader, so nobody can change it and no task is replaced. Or the leader is slow:
+        /// one of its turns takes 3 seconds, or a commit takes 5.
+        ///
+        /// Start the missing managers, or [restore the quorum](../guides/lost-quorum.md). If the leader is
+        /// slow, check its disk and its processor load.
         LEADER,
+        /// A node is down. The swarm has moved its tasks, except those that wait for a volume on it. A
+        /// drained worker that is off is only a note.
+        ///
+        /// Start the node, or [recover from its loss](../guides/lost-node.md).
         NODES,
+        /// A manager has not voted for 24 seconds, or a promotion or demotion has taken 25 seconds. Two
+        /// managers are a note, because the loss of either stops the swarm.
+        ///
+        /// Mend the cause that the message names. Until then the swarm survives fewer failures: see
+        /// [Managers and quorum](../concepts/swarm.md#managers-and-quorum).
         QUORUM,
+        /// The node of a pinned volume is down, drained or removed, or has lost the volume's files. Or a move
+        /// has failed in the last day, or has stood still for five minutes.
+        ///
+        /// Bring the node back, [move the volume](../guides/move-a-volume.md), or
+        /// [restore it on another node](../guides/lost-node.md).
         VOLUMES,
+        /// HAProxy does not run on a node, a route has no certificate, or a task does not listen on the
+        /// route's port.
+        ///
+        /// Run `panal route ls`, and look its status up in [Route errors](routes.md#route-errors).
         ROUTES,
+        /// A service does not run as you have ordered. Its tasks fail twice in a row within their first
+        /// minute, three times alike within an hour, once for lack of memory, or for good. A task finds no
+        /// node for 10 seconds, has not started after five minutes, or does not stop. An update is paused, no
+        /// node suits a global service, or the load has needed more tasks than the service's maximum for 20
+        /// seconds.
+        ///
+        /// Run `panal service why SERVICE`: see
+        /// [Find out why a service does not run](../guides/troubleshoot.md).
         SERVICES,
+        /// A backup has failed, is an hour late, has shrunk to a hundredth of its size, or has failed its
+        /// check.
+        ///
+        /// Mend the cause that the message names, then run `panal volume backup VOLUME` and
+        /// `panal volume verify VOLUME`. A failed check stays a problem until a check succeeds.
         BACKUP,
+        /// A receiver of alerts does not get its messages.
+        ///
+        /// Check its address from each manager. The problem ends with the next message that arrives, such as
+        /// that of `panal alert test NAME`.
         ALERTS;
 
         @JsonValue

@@ -19,18 +19,7 @@ record RouteLabels(Map<String, String> labels) {
     static final String PREFIX = Route.LABEL + ".";
     static final String AUTH = PREFIX + "auth";
 
-    private static final List<String> NAMES = List.of(
-            "certificate",
-            "allow",
-            "rate-limit",
-            "redirect-from",
-            "users",
-            "auth",
-            "auth.headers",
-            "strip-prefix",
-            "request-header.NAME",
-            "response-header.NAME",
-            "compress");
+    private static final List<String> NAMES = Label.below(PREFIX);
     private static final Pattern RATE = Pattern.compile("([1-9][0-9]{0,8})/([0-9]*+)([smh])");
 
     /// Their passwords are still missing, and their auth service has its name as it is written.

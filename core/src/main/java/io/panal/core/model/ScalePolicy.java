@@ -22,7 +22,7 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
     public static final String PREFIX = "io.panal.scale.";
     public static final String MIN = PREFIX + "min";
     public static final String MAX = PREFIX + "max";
-    public static final List<String> KEYS = List.of("min", "max", "cpu", "requests", "idle", "cooldown");
+    public static final List<String> KEYS = Label.below(PREFIX);
     private static final Pattern COUNT = Pattern.compile("[0-9]{1,9}");
     private static final Pattern AMOUNT = Pattern.compile("[0-9]{0,6}\\.?[0-9]{1,3}");
 

@@ -33,10 +33,10 @@ public record ServiceExtensions(
     public static final ServiceExtensions NONE =
             new ServiceExtensions(Map.of(), Hooks.NONE, Optional.empty(), HostWishes.NONE);
 
-    private static final String DEPENDS_ON = PREFIX + "depends-on";
-    private static final String HOOKS = PREFIX + "hooks";
-    private static final String SCHEDULE = PREFIX + "schedule";
-    private static final String HOST = PREFIX + "host";
+    private static final String DEPENDS_ON = Label.DEPENDS_ON.key();
+    private static final String HOOKS = Label.HOOKS.key();
+    private static final String SCHEDULE = Label.SCHEDULE.key();
+    private static final String HOST = Label.HOST.key();
     private static final List<String> SUBJECTS = List.of(DEPENDS_ON, HOOKS, SCHEDULE, HOST);
 
     public ServiceExtensions {

@@ -1,6 +1,7 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
 import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.Volume;
@@ -45,9 +46,9 @@ public record VolumeSettings(
     public static final String NOT_PINNED = "only a pinned volume is backed up, and this service does not pin it:"
             + " use a named local volume, and one replica or {{.Task.Slot}} in the name";
 
-    private static final List<String> VOLUME_LABELS = List.of(VolumeUse.PIN, VolumeUse.WRITERS, MOVE, FLUSH);
-    private static final List<String> BACKUP_KEYS =
-            List.of("to", "schedule", "timezone", "by", "dump", "load", "keep", "verify", "check");
+    private static final String VOLUME = "io.panal.volume.";
+    private static final List<String> VOLUME_KEYS = Label.below(VOLUME);
+    private static final List<String> BACKUP_KEYS = Label.below(BACKUP);
     private static final Pattern KEEP = Pattern.compile("(last|hourly|daily|weekly|monthly|yearly)=([1-9][0-9]{0,5})");
     private static final VolumeSettings NONE = new VolumeSettings(
             false, "", Optional.empty(), Optional.empty(), "", "", Map.of(), new Extras("", Optional.empty(), ""));
@@ -162,7 +163,7 @@ public record VolumeSettings(
 
     /// Whether the label is one of these settings.
     public static boolean isSetting(String label) {
-        return label.startsWith("io.panal.volume.") || label.startsWith(BACKUP);
+        return label.startsWith(VOLUME) || label.startsWith(BACKUP);
     }
 
     private static String backup(Map<String, String> labels, String key) {
@@ -170,12 +171,14 @@ public record VolumeSettings(
     }
 
     private static void refuseUnknown(String label) {
-        if (label.startsWith("io.panal.volume.") && !VOLUME_LABELS.contains(label)) {
-            throw new Malformed(label, "it is unknown; after io.panal.volume. write pin, writers, move or flush");
-        }
-        if (label.startsWith(BACKUP) && !BACKUP_KEYS.contains(label.substring(BACKUP.length()))) {
+        refuseUnknown(label, VOLUME, VOLUME_KEYS);
+        refuseUnknown(label, BACKUP, BACKUP_KEYS);
+    }
+
+    private static void refuseUnknown(String label, String prefix, List<String> keys) {
+        if (label.startsWith(prefix) && !keys.contains(label.substring(prefix.length()))) {
             throw new Malformed(
-                    label, "it is unknown; after %s write one of %s".formatted(BACKUP, String.join(", ", BACKUP_KEYS)));
+                    label, "it is unknown; after %s write one of %s".formatted(prefix, String.join(", ", keys)));
         }
     }
 

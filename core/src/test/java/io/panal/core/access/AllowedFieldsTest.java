@@ -64,7 +64,7 @@ class AllowedFieldsTest {
         "model.RouteLabels,NAMES,io.panal.https.",
         "model.ScalePolicy,KEYS,io.panal.scale.",
         "volume.VolumeSettings,BACKUP_KEYS,io.panal.backup.",
-        "volume.VolumeSettings,VOLUME_LABELS,''"
+        "volume.VolumeSettings,VOLUME_KEYS,io.panal.volume."
     })
     void eachLabelThatIsReadIsKnown(String reader, String list, String prefix) throws ReflectiveOperationException {
         Field names = Class.forName("io.panal.core." + reader).getDeclaredField(list);

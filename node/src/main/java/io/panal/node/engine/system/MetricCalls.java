@@ -4,10 +4,11 @@ import io.panal.core.model.Condition;
 import io.panal.http.Call;
 import io.panal.http.Handler;
 import io.panal.http.Router;
+import io.panal.http.metrics.Exposition;
+import io.panal.http.metrics.Metric;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.health.Diagnosis;
-import io.panal.node.metrics.Exposition;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -59,8 +60,7 @@ public final class MetricCalls {
     }
 
     private static void write(Diagnosis found, Exposition out) {
-        Exposition.Family counts =
-                out.family("panal_problems", "gauge", "Problems that this node knows of; panal doctor lists them");
+        Exposition.Family counts = out.family(Metric.PANAL_PROBLEMS);
         for (Condition.Severity severity : Condition.Severity.values()) {
             counts.sample(
                     Map.of("severity", severity.word()),
@@ -68,8 +68,7 @@ public final class MetricCalls {
                             .filter(problem -> problem.severity() == severity)
                             .count());
         }
-        Exposition.Family each =
-                out.family("panal_problem_since_seconds", "gauge", "Beginning of a problem in Unix seconds");
+        Exposition.Family each = out.family(Metric.PANAL_PROBLEM_SINCE_SECONDS);
         found.problems()
                 .forEach(problem -> each.sample(
                         Map.of(

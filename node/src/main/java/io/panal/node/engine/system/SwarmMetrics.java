@@ -8,7 +8,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
-import io.panal.node.metrics.Exposition;
+import io.panal.http.metrics.Exposition;
+import io.panal.http.metrics.Metric;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import java.time.Instant;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Metrics of the swarm: swarmkit's (observed with dockerd 28.5) and our own.
@@ -29,22 +28,17 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         Swarm.Membership membership = swarm.membership();
         Optional<Swarm.Measures> measures = swarm.measures();
         measures.ifPresent(own -> {
-            out.family("swarm_node_info", "gauge", "This node in its swarm")
+            out.family(Metric.SWARM_NODE_INFO)
                     .sample(Map.of("node_id", membership.nodeId(), "swarm_id", own.swarmId()), 1);
-            out.gauge(
-                    "panal_node_certificate_end_seconds",
-                    "Expiry of this node's certificate in Unix seconds; the node renews it long before",
+            out.value(
+                    Metric.PANAL_NODE_CERTIFICATE_END_SECONDS,
                     own.certificateEnd().getEpochSecond());
-            out.gauge(
-                    "panal_swarm_root_certificate_end_seconds",
-                    "Expiry of the swarm's root certificate in Unix seconds; docker swarm ca --rotate replaces it",
+            out.value(
+                    Metric.PANAL_SWARM_ROOT_CERTIFICATE_END_SECONDS,
                     own.rootEnd().getEpochSecond());
-            out.gauge(
-                    "panal_proxy_failing",
-                    "Whether this node does not serve all routes; docker info says why",
-                    proxies.ownProblem().isPresent() ? 1 : 0);
+            out.value(Metric.PANAL_PROXY_FAILING, proxies.ownProblem().isPresent() ? 1 : 0);
         });
-        out.gauge("swarm_node_manager", "Whether this node is a manager", membership.control() ? 1 : 0);
+        out.value(Metric.SWARM_NODE_MANAGER, membership.control() ? 1 : 0);
         Optional<View> copy = swarm.copy();
         if (copy.isPresent() && swarm.standing() instanceof Standing.Manager standing) {
             standing(out, standing, copy.get());
@@ -52,21 +46,15 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
             volumes(out, copy.get());
             routes(out, copy.get());
             measures.flatMap(Swarm.Measures::transactions)
-                    .ifPresent(times -> out.family(
-                                    "swarm_raft_transaction_latency_seconds",
-                                    "histogram",
-                                    "How long the leader took to commit changes")
+                    .ifPresent(times -> out.family(Metric.SWARM_RAFT_TRANSACTION_LATENCY_SECONDS)
                             .histogram(Map.of(), times));
         }
     }
 
     private static void standing(Exposition out, Standing.Manager standing, View view) {
         boolean leads = standing.leader().filter(standing.self()::equals).isPresent();
-        out.gauge("swarm_manager_leader", "Whether this manager leads", leads ? 1 : 0);
-        out.gauge(
-                "panal_swarm_has_leader",
-                "Whether this manager knows a leader: without one nothing changes",
-                standing.leader().isPresent() ? 1 : 0);
+        out.value(Metric.SWARM_MANAGER_LEADER, leads ? 1 : 0);
+        out.value(Metric.PANAL_SWARM_HAS_LEADER, standing.leader().isPresent() ? 1 : 0);
         long managers = view.managers().size();
         // Without a leader the state is old, and nobody observes the members.
         long reachable = standing.leader().isEmpty()
@@ -74,7 +62,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
                 : view.logHolders().stream()
                         .filter(node -> node.membership().reachable())
                         .count();
-        out.family("panal_swarm_managers", "gauge", "Number of managers by whether they answer the leader with a vote")
+        out.family(Metric.PANAL_SWARM_MANAGERS)
                 .sample(Map.of("state", "reachable"), reachable)
                 .sample(Map.of("state", "unreachable"), Math.max(0, managers - reachable));
     }
@@ -82,45 +70,35 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     private static void objects(Exposition out, View view) {
         Map<Node.State, Long> nodes = view.nodes().all().stream()
                 .collect(Collectors.groupingBy(node -> node.status().state(), Collectors.counting()));
-        Exposition.Family byState = out.family("swarm_manager_nodes", "gauge", "Nodes by their state");
+        Exposition.Family byState = out.family(Metric.SWARM_MANAGER_NODES);
         for (Node.State state : Node.State.values()) {
             byState.sample(Map.of("state", word(state)), nodes.getOrDefault(state, 0L));
         }
         Map<TaskState, Long> tasks = view.tasks().all().stream()
                 .map(Task::status)
                 .collect(Collectors.groupingBy(status -> status.state(), Collectors.counting()));
-        Exposition.Family ofTasks = out.family("swarm_manager_tasks_total", "gauge", "Tasks by their state");
+        Exposition.Family ofTasks = out.family(Metric.SWARM_MANAGER_TASKS_TOTAL);
         for (TaskState state : TaskState.values()) {
             ofTasks.sample(Map.of("state", word(state)), tasks.getOrDefault(state, 0L));
         }
-        Map<String, Function<View, Integer>> kinds = new TreeMap<>(Map.of(
-                "services", each -> each.services().size(),
-                "networks", each -> each.networks().size(),
-                "secrets", each -> each.secrets().size(),
-                "configs", each -> each.configs().size()));
-        kinds.forEach((kind, count) -> out.gauge(
-                "swarm_manager_%s_total".formatted(kind),
-                "How many %s the swarm has".formatted(kind),
-                count.apply(view)));
+        out.value(Metric.SWARM_MANAGER_CONFIGS_TOTAL, view.configs().size());
+        out.value(Metric.SWARM_MANAGER_NETWORKS_TOTAL, view.networks().size());
+        out.value(Metric.SWARM_MANAGER_SECRETS_TOTAL, view.secrets().size());
+        out.value(Metric.SWARM_MANAGER_SERVICES_TOTAL, view.services().size());
     }
 
     private static void volumes(Exposition out, View view) {
         Collection<Volume> volumes = view.volumes().all();
-        Exposition.Family sizes = out.family(
-                "panal_volume_size_bytes", "gauge", "Size of a pinned volume when its node last measured it");
+        Exposition.Family sizes = out.family(Metric.PANAL_VOLUME_SIZE_BYTES);
         volumes.forEach(
                 volume -> sizes.sample(labels(volume), volume.condition().sizeBytes()));
-        Exposition.Family usable =
-                out.family("panal_volume_usable", "gauge", "Whether a pinned volume's node is up and has its data");
+        Exposition.Family usable = out.family(Metric.PANAL_VOLUME_USABLE);
         for (Volume volume : volumes) {
             boolean isUsable = volume.condition().state() == Volume.State.PRESENT
                     && VolumeWaits.unreachable(volume, view).isEmpty();
             usable.sample(labels(volume), isUsable ? 1 : 0);
         }
-        Exposition.Family backups = out.family(
-                "panal_volume_last_good_backup_seconds",
-                "gauge",
-                "End of a pinned volume's last good backup in Unix seconds; 0 if there is none");
+        Exposition.Family backups = out.family(Metric.PANAL_VOLUME_LAST_GOOD_BACKUP_SECONDS);
         volumes.forEach(volume -> backups.sample(
                 labels(volume),
                 volume.backups()
@@ -131,18 +109,12 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
 
     private static void routes(Exposition out, View view) {
         List<RouteStatus> routes = RouteStatus.all(view);
-        Exposition.Family ready = out.family("panal_route_ready_tasks", "gauge", "Tasks that get a route's requests");
+        Exposition.Family ready = out.family(Metric.PANAL_ROUTE_READY_TASKS);
         routes.forEach(route -> ready.sample(labels(route), route.ready()));
-        Exposition.Family ends = out.family(
-                "panal_route_certificate_end_seconds",
-                "gauge",
-                "Expiry of a route's certificate in Unix seconds; 0 if there is none");
+        Exposition.Family ends = out.family(Metric.PANAL_ROUTE_CERTIFICATE_END_SECONDS);
         routes.forEach(route -> ends.sample(
                 labels(route), route.end().map(Instant::getEpochSecond).orElse(0L)));
-        Exposition.Family failing = out.family(
-                "panal_route_failing",
-                "gauge",
-                "Whether a route gets no certificate or no new one; panal route ls says why");
+        Exposition.Family failing = out.family(Metric.PANAL_ROUTE_FAILING);
         routes.forEach(route -> failing.sample(labels(route), route.problem().isEmpty() ? 0 : 1));
     }
 

@@ -1,7 +1,8 @@
-package io.panal.node.metrics;
+package io.panal.http.metrics;
 
 import io.panal.kernel.time.Histogram;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -15,61 +16,58 @@ public final class Exposition {
     private final StringBuilder text = new StringBuilder();
 
     /// Begins a metric; add its samples to the returned [Family].
-    ///
-    /// @param type gauge, counter or histogram
-    public Family family(String name, String type, String help) {
-        text.append("# HELP ").append(name).append(' ').append(help).append('\n');
-        text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-        return new Family(name);
+    public Family family(Metric metric) {
+        text.append("# HELP %s %s\n".formatted(metric.word(), metric.help()));
+        text.append("# TYPE %s %s\n".formatted(metric.word(), metric.type()));
+        return new Family(metric);
     }
 
-    /// Adds a metric with one value that may go up and down.
-    public void gauge(String name, String help, double value) {
-        family(name, "gauge", help).sample(Map.of(), value);
+    /// Adds a metric without labels.
+    public void value(Metric metric, double value) {
+        family(metric).sample(Map.of(), value);
     }
 
-    public void gauge(String name, String help, long value) {
-        family(name, "gauge", help).sample(Map.of(), value);
-    }
-
-    /// Adds a metric with one value that only grows while the daemon runs.
-    public void counter(String name, String help, double value) {
-        family(name, "counter", help).sample(Map.of(), value);
-    }
-
-    public void counter(String name, String help, long value) {
-        family(name, "counter", help).sample(Map.of(), value);
+    public void value(Metric metric, long value) {
+        family(metric).sample(Map.of(), value);
     }
 
     /// The samples of one metric.
     public final class Family {
-        private final String name;
+        private final Metric metric;
 
-        private Family(String name) {
-            this.name = name;
+        private Family(Metric metric) {
+            this.metric = metric;
         }
 
         /// @param labels values by name
         public Family sample(Map<String, String> labels, long value) {
-            line(name, labels, Long.toString(value));
+            line(metric.word(), checked(labels), Long.toString(value));
             return this;
         }
 
         private void sample(Map<String, String> labels, double value) {
-            line(name, labels, shown(value));
+            line(metric.word(), checked(labels), shown(value));
         }
 
         public Family histogram(Map<String, String> labels, Histogram times) {
             long count = 0;
+            Map<String, String> bounded = new TreeMap<>(checked(labels));
             for (Histogram.Bucket bucket : times.buckets()) {
-                Map<String, String> bounded = new TreeMap<>(labels);
                 bounded.put("le", shown(bucket.bound()));
-                line(name + "_bucket", bounded, Long.toString(bucket.count()));
+                line(metric.word() + "_bucket", bounded, Long.toString(bucket.count()));
                 count = bucket.count();
             }
-            line(name + "_sum", labels, shown(times.seconds()));
-            line(name + "_count", labels, Long.toString(count));
+            line(metric.word() + "_sum", labels, shown(times.seconds()));
+            line(metric.word() + "_count", labels, Long.toString(count));
             return this;
+        }
+
+        private Map<String, String> checked(Map<String, String> labels) {
+            if (!labels.keySet().equals(Set.copyOf(metric.labels()))) {
+                throw new IllegalStateException(
+                        "%s has the labels %s, not %s".formatted(metric, metric.labels(), labels));
+            }
+            return labels;
         }
     }
 

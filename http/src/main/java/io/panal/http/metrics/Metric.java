@@ -1,0 +1,112 @@
+package io.panal.http.metrics;
+
+import java.util.List;
+import java.util.Locale;
+
+/// Every metric of a daemon. The manual's page `docs/reference/metrics.md` is made from this list.
+///
+/// Source of the names that begin with `engine_` and `swarm_`: observed with dockerd 28.5.
+public enum Metric {
+    ENGINE_DAEMON_CONTAINER_ACTIONS_SECONDS(
+            Type.HISTOGRAM, "action", "How long it took to create, start, commit, compare and remove containers"),
+    ENGINE_DAEMON_CONTAINER_STATES_CONTAINERS(Type.GAUGE, "state", "Number of running, paused and stopped containers"),
+    ENGINE_DAEMON_ENGINE_CPUS_CPUS(Type.GAUGE, "", "Processors of the host"),
+    ENGINE_DAEMON_ENGINE_INFO(
+            Type.GAUGE,
+            "version commit architecture graphdriver kernel os os_version os_type daemon_id",
+            "The engine and the system that it runs on; always 1"),
+    ENGINE_DAEMON_ENGINE_MEMORY_BYTES(Type.GAUGE, "", "Memory of the host"),
+    ENGINE_DAEMON_EVENTS_SUBSCRIBERS_TOTAL(Type.GAUGE, "", "Number of clients that follow events"),
+    ENGINE_DAEMON_EVENTS_TOTAL(Type.COUNTER, "", "Number of events since the daemon started"),
+    ENGINE_DAEMON_HEALTH_CHECKS_FAILED_TOTAL(Type.COUNTER, "", "Health checks that failed"),
+    ENGINE_DAEMON_HEALTH_CHECKS_TOTAL(Type.COUNTER, "", "Health checks that were made"),
+    PANAL_DATA_FREE_BYTES(Type.GAUGE, "", "Free space on the disk of the data root"),
+    PANAL_DATA_SIZE_BYTES(Type.GAUGE, "", "Size of the disk of the data root"),
+    PANAL_HEAP_LIMIT_BYTES(Type.GAUGE, "", "Maximum size of the daemon's Java heap"),
+    PANAL_HEAP_USED_BYTES(Type.GAUGE, "", "Used Java heap, including garbage"),
+    PANAL_NETWORK_PROBLEMS(Type.GAUGE, "", "Number of network problems on this node; panal network doctor lists them"),
+    PANAL_NODE_CERTIFICATE_END_SECONDS(
+            Type.GAUGE, "", "Expiry of this node's certificate in Unix seconds; the node renews it long before"),
+    PANAL_PROBLEM_SINCE_SECONDS(
+            Type.GAUGE,
+            "problem kind severity object follows scope",
+            "Beginning of a problem in Unix seconds; managers have the whole swarm's problems"),
+    PANAL_PROBLEMS(Type.GAUGE, "severity", "Number of problems that this node knows of; panal doctor lists them"),
+    PANAL_PROXY_FAILING(Type.GAUGE, "", "1 if this node does not serve all routes; docker info says why"),
+    PANAL_ROUTE_CERTIFICATE_END_SECONDS(
+            Type.GAUGE,
+            "route service",
+            "On managers: expiry of a route's certificate in Unix seconds; 0 if there is none"),
+    PANAL_ROUTE_FAILING(
+            Type.GAUGE,
+            "route service",
+            "On managers: 1 if a route gets no certificate or no new one; panal route ls says why"),
+    PANAL_ROUTE_READY_TASKS(Type.GAUGE, "route service", "On managers: number of tasks that get a route's requests"),
+    PANAL_SWARM_HAS_LEADER(
+            Type.GAUGE, "", "On managers: 0 if this manager knows no leader, so that nothing can change"),
+    PANAL_SWARM_MANAGERS(
+            Type.GAUGE,
+            "state",
+            "On managers: number of managers that answer the leader with a vote, and of the others"),
+    PANAL_SWARM_ROOT_CERTIFICATE_END_SECONDS(
+            Type.GAUGE,
+            "",
+            "Expiry of the swarm's root certificate in Unix seconds; docker swarm ca --rotate replaces it"),
+    PANAL_VOLUME_LAST_GOOD_BACKUP_SECONDS(
+            Type.GAUGE,
+            "volume node",
+            "On managers: end of a pinned volume's last good backup in Unix seconds; 0 if there is none"),
+    PANAL_VOLUME_SIZE_BYTES(
+            Type.GAUGE, "volume node", "On managers: size of a pinned volume when its node last measured it"),
+    PANAL_VOLUME_USABLE(Type.GAUGE, "volume node", "On managers: 1 if a pinned volume's node is up and has its data"),
+    PROCESS_CPU_SECONDS_TOTAL(Type.COUNTER, "", "Processor time of the daemon"),
+    PROCESS_OPEN_FDS(Type.GAUGE, "", "Number of files that the daemon has open"),
+    PROCESS_RESIDENT_MEMORY_BYTES(Type.GAUGE, "", "Resident memory of the daemon"),
+    PROCESS_START_TIME_SECONDS(Type.GAUGE, "", "Start of the daemon in Unix seconds"),
+    PROCESS_VIRTUAL_MEMORY_BYTES(Type.GAUGE, "", "Virtual memory of the daemon"),
+    SWARM_MANAGER_CONFIGS_TOTAL(Type.GAUGE, "", "On managers: number of configs"),
+    SWARM_MANAGER_LEADER(Type.GAUGE, "", "On managers: 1 on the leader"),
+    SWARM_MANAGER_NETWORKS_TOTAL(Type.GAUGE, "", "On managers: number of the swarm's networks"),
+    SWARM_MANAGER_NODES(Type.GAUGE, "state", "On managers: number of nodes in each state"),
+    SWARM_MANAGER_SECRETS_TOTAL(Type.GAUGE, "", "On managers: number of secrets"),
+    SWARM_MANAGER_SERVICES_TOTAL(Type.GAUGE, "", "On managers: number of services"),
+    SWARM_MANAGER_TASKS_TOTAL(Type.GAUGE, "state", "On managers: number of tasks in each state"),
+    SWARM_NODE_INFO(Type.GAUGE, "node_id swarm_id", "This node in its swarm; always 1"),
+    SWARM_NODE_MANAGER(Type.GAUGE, "", "1 on managers"),
+    SWARM_RAFT_TRANSACTION_LATENCY_SECONDS(Type.HISTOGRAM, "", "On the leader: how long it took to commit changes");
+
+    private enum Type {
+        GAUGE,
+        COUNTER,
+        HISTOGRAM
+    }
+
+    private final Type type;
+    private final String labels;
+    private final String help;
+
+    Metric(Type type, String labels, String help) {
+        this.type = type;
+        this.labels = labels;
+        this.help = help;
+    }
+
+    /// The name that Prometheus sees.
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// `gauge`, `counter` or `histogram`.
+    public String type() {
+        return type.name().toLowerCase(Locale.ROOT);
+    }
+
+    /// The names of the labels that each sample has.
+    public List<String> labels() {
+        return labels.isEmpty() ? List.of() : List.of(labels.split(" ", -1));
+    }
+
+    public String help() {
+        return help;
+    }
+}
