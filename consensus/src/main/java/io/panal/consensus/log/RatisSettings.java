@@ -20,6 +20,8 @@ final class RatisSettings {
     /// The most that the leader sends a follower in one message.
     static final int BATCH_BYTES = 2 << 20;
 
+    private static final long LARGE_HEAP_BYTES = 480L << 20;
+
     private RatisSettings() {}
 
     static RaftProperties properties(ConsensusSettings settings) {
@@ -54,6 +56,12 @@ final class RatisSettings {
         Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(ELECTION_MILLIS_MAX, TimeUnit.MILLISECONDS));
     }
 
+    /// Ratis keeps three segments in the heap, where small entries take three times their size in the file. With
+    /// large segments, a small manager would grow for hours, by half of its heap.
+    static SizeInBytes segmentSize(long heapBytes) {
+        return SizeInBytes.valueOf(heapBytes < LARGE_HEAP_BYTES ? "1MB" : "8MB");
+    }
+
     private static void log(RaftProperties properties) {
         // Snapshots and HostedState apply the cluster's settings, which may change at any time.
         Snapshot.setAutoTriggerEnabled(properties, false);
@@ -62,7 +70,7 @@ final class RatisSettings {
         Log.setPurgeUptoSnapshotIndex(properties, false);
         Log.setPurgePreservationLogNum(properties, 0);
         Log.setPurgeGap(properties, 1);
-        Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
+        Log.setSegmentSizeMax(properties, segmentSize(Runtime.getRuntime().maxMemory()));
         Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
