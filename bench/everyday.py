@@ -7,12 +7,14 @@ Ends with 1 if a ratio is above 1.05, or the geometric mean of all cases above 0
 """
 import argparse, os, shutil, signal, statistics, subprocess, sys, tempfile, time
 
+import chart
 from managers import PROGRAM
 
 options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 options.add_argument("docker", metavar="DIR")
 options.add_argument("cases", nargs="*", metavar="CASE", help='names as the script prints them, such as "ps -a"; without any, all')
 options.add_argument("--containers", type=int, default=300, help="how many `ps -a` and `system df` find")
+options.add_argument("--chart", metavar="FILE.svg", help="draws all results")
 chosen = options.parse_args()
 panal, docker_dir, busybox, only = f"{PROGRAM}/panal", os.path.abspath(chosen.docker), shutil.which("busybox"), chosen.cases
 work = tempfile.mkdtemp(prefix="everyday-")
@@ -99,14 +101,21 @@ with open(f"{work}/tree/Dockerfile", "w") as recipe:
 with open(f"{work}/empty.json", "w") as settings:
     settings.write("{}")
 
-engines, ratios = [], {}
+
+def measure_memory(when):
+    ours, theirs = (engine.resident() for engine in engines)
+    rows.append((f"daemon's memory {when}", ours, theirs, "MB"))
+    print(f"resident {when}, MB: {ours:.0f}, Docker {theirs:.0f}")
+
+
+engines, ratios, rows = [], {}, []
 try:
     engines.append(Engine("panal", [panal, "daemon"]))
     engines.append(Engine("docker", [f"{docker_dir}/bin/dockerd", "--pidfile", f"{work}/pid", "--config-file", f"{work}/empty.json"]))
     for engine in engines:
         engine.env["ENGINE"] = engine.name
         engine.sh("tar -C root -c . | docker import - bb")
-    print("resident at the start, MB: %.0f, Docker %.0f" % tuple(engine.resident() for engine in engines))
+    measure_memory("at the start")
     for name, rounds, setup, line, cleanup in CASES:
         for engine in engines:
             engine.sh(setup or "true")
@@ -121,13 +130,16 @@ try:
                 engine.sh(cleanup or "true")
         ours, theirs = (statistics.median(times[engine.name]) for engine in engines)
         ratios[name] = ours / theirs
+        rows.append((name, ours, theirs, "s"))
         print(f"{name:32} {ours:7.3f} s   Docker {theirs:7.3f} s   {ours / theirs:5.2f}", flush=True)
     time.sleep(20)
-    print("resident 20 s after the work, MB: %.0f, Docker %.0f" % tuple(engine.resident() for engine in engines))
+    measure_memory("after the work")
 finally:
     for engine in engines:
         engine.stop()
     shutil.rmtree(work, ignore_errors=True)
+if chosen.chart:
+    chart.draw(rows, chosen.chart)
 worst = max(ratios, key=ratios.get)
 mean = statistics.geometric_mean(ratio for ratio in ratios.values() if ratio != float("inf"))
 print(f"worst ratio {ratios[worst]:.2f} ({worst}); geometric mean of the right ones {mean:.2f}")

@@ -25,5 +25,5 @@ if [ "${1:?place, more, waiting, network, steps, features, lists or parts}" = pa
     done
 fi
 "$jdk/javac" -proc:full -implicit:class -d "$work" -cp "$path" -sourcepath "$sources" "$sources/io/panal/bench/$source.java"
-# Java runs as in the manager of a large swarm (docs/operations.md).
+# Java runs as in the manager of a large swarm (docs/reference/nodes.md).
 "$jdk/java" -Donly="${ONLY:-.*}" -Drounds="${ROUNDS:-1}" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" "$main" "$@"

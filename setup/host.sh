@@ -136,6 +136,13 @@ panal_needs() {
     panal_install $missing
 }
 
+# Debian's mkdocs with its theme, which has no command.
+panal_manual_tools() {
+    [ ! -x /usr/bin/mkdocs ] || [ ! -d /usr/share/doc/mkdocs-material ] || return 0
+    [ "$(id -u)" -eq 0 ] || panal_fail "the manual needs the Debian packages mkdocs and mkdocs-material: install them, or run this as root"
+    panal_install mkdocs mkdocs-material
+}
+
 # Prints apt's source of Debian 13, on this host's mirror.
 panal_newer_source() {
     mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')

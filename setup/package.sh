@@ -144,7 +144,10 @@ cp "$tree/setup/package/panal.default" "$root/etc/default/panal"
 # As it is delivered, for the packages that this host makes for others.
 mkdir -p "$home/delivered/etc" && cp -R "$root/etc/default" "$home/delivered/etc/"
 cp "$tree/setup/package/copyright" "$root/usr/share/doc/panal/copyright"
-cp "$tree"/docs/*.md "$tree/setup/package/prometheus-rules.yml" "$root/usr/share/doc/panal/"
+cp "$tree/setup/package/prometheus-rules.yml" "$root/usr/share/doc/panal/"
+"$tree/setup/manual/build" "$root/usr/share/doc/panal/manual"
+# Pages on a disk read the index from the script beside it.
+rm "$root/usr/share/doc/panal/manual/search/search_index.json"
 gzip -9 -n -c "$tree/CHANGELOG.md" >"$root/usr/share/doc/panal/changelog.gz"
 gzip -9 -n -c "$tree/setup/package/panal.1" >"$root/usr/share/man/man1/panal.1.gz"
 

@@ -1,4 +1,4 @@
-# Alerting rules for Prometheus. Scrape metrics-addr of every node in a job named panal; see docs/problems.md.
+# Alerting rules for Prometheus. Scrape metrics-addr of every node in a job named panal; see "Monitor with Prometheus" in the manual.
 groups:
   - name: panal
     rules:

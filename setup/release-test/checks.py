@@ -16,7 +16,7 @@ from servers import (MIRROR, STRANGER, TREE, WORK, Server, each, eventually, exp
                      start_registry)
 
 SERVERS = ONE, TWO, THREE = Server(1, is_virtual=True), Server(2, is_virtual=True), Server(3, is_virtual=False)
-GUIDE = (TREE / "docs/install.md").read_text()
+GUIDE = (TREE / "docs/start/servers.md").read_text()
 RULES = """
 table inet own {
     chain input { type filter hook input priority filter; policy drop; iif lo accept; ct state established,related accept; tcp dport 22 accept; }
@@ -52,7 +52,7 @@ def boot():
 
 @check("boot")
 def install():
-    """The package installs on server-1 as docs/install.md says, while server-2 gets Docker."""
+    """The package installs on server-1 as docs/start/servers.md says, while server-2 gets Docker."""
     def panal_first():
         run("sh", "-c", '"$@" "cat >panal_test_amd64.deb" <"$0"', WORK / "panal_test_amd64.deb", *ONE.ssh, shown="copy the package")
         ONE.sh("apt update && apt install -y ./panal_*.deb")
@@ -175,8 +175,8 @@ def shop_answers(servers=SERVERS):
 
 @check("swarm")
 def stack():
-    """The stack of docs/install.md answers a stranger on every server, and sees his address."""
-    THREE.write("/root/shop.yml", re.search(r"```yaml\n(.*?)```", GUIDE, re.S)[1])
+    """The stack of docs/start/servers.md answers a stranger on every server, and sees his address."""
+    THREE.write("/root/shop.yml", re.search(r"```yaml[^\n]*\n(.*?)```", GUIDE, re.S)[1])
     THREE.sh("docker stack deploy -c shop.yml shop")
     same(sorted(tasks_of("shop_web", 3)), [server.name for server in SERVERS], "the nodes of the tasks")
     shop_answers()

@@ -6,7 +6,7 @@ const SLOW_ANSWER_MS = 1000;
 /** Beyond the time of two answers, which is the age that slow answers alone explain. */
 const STALE_MS = 6000;
 
-/** @typedef {{ age: number | null, took: number, clock: number }} Fresh the message `fresh` of docs/play-api.md */
+/** @typedef {{ age: number | null, took: number, clock: number }} Fresh the message `fresh` of docs/reference/play-api.md */
 
 /** Times are milliseconds of a clock that is never set, such as `performance.now()`. */
 export function openAge() {

@@ -1,4 +1,4 @@
-// The records of docs/play-api.md, for every module of the page: nothing needs importing.
+// The records of docs/reference/play-api.md, for every module of the page: nothing needs importing.
 
 type Texts = { en: string; es: string };
 type Role = '' | 'worker' | 'manager';

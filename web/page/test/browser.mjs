@@ -30,6 +30,13 @@ async function notePresses(context) {
     });
 }
 
+export function launchBrowser() {
+    return chromium.launch({
+        executablePath: fileURLToPath(new URL('chromium.py', import.meta.url)),
+        args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
+    });
+}
+
 /**
  * Opens a browser and a page. An error in the console of any tab, or an answer 404, fails the test when it is closed.
  *
@@ -39,10 +46,7 @@ async function notePresses(context) {
 export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, ...options } = {}) {
     assert.ok(link, 'PANAL_PLAY is not set: it is the link that a running server printed');
     const { origin, searchParams } = new URL(link);
-    const browser = await chromium.launch({
-        executablePath: fileURLToPath(new URL('chromium.py', import.meta.url)),
-        args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
-    });
+    const browser = await launchBrowser();
     const context = await browser.newContext({ baseURL: origin, locale: 'en-GB', viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', ...options });
     context.setDefaultTimeout(TIMEOUT_MS);
     if (!isAsShipped) await notePresses(context);

@@ -171,7 +171,7 @@ class DaemonLifeTest {
                     .map(line -> line.split(" ")[2])
                     .sorted()
                     .toList();
-            List<String> page = Files.readAllLines(Path.of("..", "docs", "operations.md")).stream()
+            List<String> page = Files.readAllLines(Path.of("../docs/reference/metrics.md")).stream()
                     .filter(line -> line.matches("\\| `[a-z_]+` \\|.*"))
                     .map(line -> line.split("`")[1])
                     .toList();
@@ -235,7 +235,7 @@ class DaemonLifeTest {
         }
     }
 
-    /// Follows docs/operations.md.
+    /// Follows docs/reference/nodes.md.
     @Test
     void aSwarmComesBackFromItsManagersBackup() throws Exception {
         Path first = Files.createDirectory(place.resolve("first"));

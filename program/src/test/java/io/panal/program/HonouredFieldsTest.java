@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Each field of a container's creation and update that `docs/compatibility.md` calls "honoured" has an effect that
+/// Each field of a container's creation and update that `docs/reference/api.md` calls "honoured" has an effect that
 /// the container or its host can see. The cases are in `honoured.txt`.
 class HonouredFieldsTest {
     private static final String ON_HOST = "host: ";
@@ -216,7 +216,7 @@ class HonouredFieldsTest {
     @ParameterizedTest
     @CsvSource({"/containers/create, false", "/containers/X/update, true"})
     void everyHonouredFieldHasACase(String call, boolean isUpdate) throws IOException {
-        List<String> honoured = Files.readAllLines(Path.of("../docs/compatibility.md")).stream()
+        List<String> honoured = Files.readAllLines(Path.of("../docs/reference/api.md")).stream()
                 .dropWhile(line -> !line.equals("## `POST %s`".formatted(call)))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("#"))

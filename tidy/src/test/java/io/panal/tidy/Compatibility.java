@@ -42,7 +42,7 @@ final class Compatibility {
             - **ignored**: the field has no effect, as in Docker, or none is needed. If a user may expect one, the client prints a warning.
             - **refused**: the request fails with status 400 and a message that names the field, unless the field is null, empty, zero or false.
 
-            Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](decisions/unknown-fields.md)).
+            Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](../decisions/unknown-fields.md)).
             The case of letters in a field's name does not matter. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
             """;
 

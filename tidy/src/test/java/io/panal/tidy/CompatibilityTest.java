@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 class CompatibilityTest {
     @Test
     void thePageSaysWhatTheRecordsSay() throws IOException {
-        Path page = Sources.ROOT.resolve("docs/compatibility.md");
+        Path page = Sources.ROOT.resolve("docs/reference/api.md");
         Path made = Sources.ROOT.resolve("tidy/target/compatibility.md");
         Files.write(made, Compatibility.page());
 
         assertThat(Sources.exists(page) ? Sources.lines(page) : List.of())
-                .as("docs/compatibility.md; to renew it: cp %s %s", made, page)
+                .as("docs/reference/api.md; to renew it: cp %s %s", made, page)
                 .isEqualTo(Compatibility.page());
     }
 

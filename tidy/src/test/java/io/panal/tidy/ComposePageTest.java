@@ -29,18 +29,18 @@ class ComposePageTest {
             - All other keys work as described. Keys that begin with `x-` are yours, but for uncloud's routes in `x-ports`.
 
             The page is generated from the table that the planner uses (`Treatments`); a test compares them. `TreatmentsTest` proves each row: it removes each key
-            from [a file with all keys](../compose/src/test/resources/keys/every-key.yaml) and checks that the plan changes, and it checks the line of each refused
+            from [a file with all keys](../../compose/src/test/resources/keys/every-key.yaml) and checks that the plan changes, and it checks the line of each refused
             key. `CasesTest` compares whole plans with those of `docker stack deploy`.
             """;
 
     @Test
     void thePageSaysWhatTheTableSays() throws IOException {
-        Path page = Sources.ROOT.resolve("docs/compose.md");
+        Path page = Sources.ROOT.resolve("docs/reference/compose.md");
         Path made = Sources.ROOT.resolve("tidy/target/compose.md");
         Files.write(made, page());
 
         assertThat(Sources.exists(page) ? Sources.lines(page) : List.of())
-                .as("docs/compose.md; to renew it: cp %s %s", made, page)
+                .as("docs/reference/compose.md; to renew it: cp %s %s", made, page)
                 .isEqualTo(page());
     }
 

@@ -16,7 +16,7 @@ class DaemonPageTest {
 
     @Test
     void thePageHasEveryKey() throws IOException {
-        Path page = Sources.ROOT.resolve("docs/daemon.md");
+        Path page = Sources.ROOT.resolve("docs/reference/daemon.md");
         Path made = Sources.ROOT.resolve("tidy/target/daemon-keys.md");
         List<String> wanted = Keys.ALL.stream().map(DaemonPageTest::row).toList();
         Files.write(made, wanted);
@@ -24,7 +24,7 @@ class DaemonPageTest {
         List<String> lines = Sources.lines(page);
         int begin = lines.indexOf(BEGIN) + 2;
         assertThat(lines.subList(begin, Math.min(lines.size(), begin + wanted.size())))
-                .as("the table in docs/daemon.md; its rows are in %s", made)
+                .as("the table in docs/reference/daemon.md; its rows are in %s", made)
                 .isEqualTo(wanted);
     }
 

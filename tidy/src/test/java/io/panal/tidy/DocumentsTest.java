@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,8 @@ class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)(?: \"[^\"]*\")?\\)");
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
     private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))(?:\\.(\\w+))?`");
+    private static final Pattern TITLE = Pattern.compile("\\\\\"([^\"\\\\]+)\\\\\" in the manual");
+    private static final Path MANUAL = Sources.ROOT.resolve("docs");
     private static final Pattern HEADING = Pattern.compile("#{1,6} +(.*)");
 
     @Test
@@ -39,7 +42,7 @@ class DocumentsTest {
     @Test
     void theTestsThatTheSecurityPageNamesExist() {
         List<Path> sources = Sources.ending(".java");
-        String page = String.join("\n", Sources.lines(Sources.ROOT.resolve("docs/security.md")));
+        String page = String.join("\n", Sources.lines(Sources.ROOT.resolve("docs/reference/security.md")));
 
         assertThat(TEST.matcher(page).results()).isNotEmpty().allSatisfy(named -> {
             String declared = named.group(2) == null ? "class " + named.group(1) : "void " + named.group(2) + "(";
@@ -69,19 +72,71 @@ class DocumentsTest {
         assertThat(listed).containsAll(entries);
     }
 
-    /// A page and its translation tell the same commands; what is said beside them is each language's own.
+    /// Tests run the commands of the English pages, which may divide a Spanish page's subject among themselves.
     @Test
-    void everyTranslationHasTheSameCommands() {
-        List<Path> translated = Sources.ending(".md").stream()
-                .filter(document -> document.getParent().endsWith(Path.of("docs", "es")))
+    void aTranslationHasOnlyCommandsOfTheEnglishPages() {
+        List<String> english = pages("start|guides|reference").stream()
+                .flatMap(page -> commands(page).stream())
                 .toList();
-        assertThat(translated).isNotEmpty();
-        for (Path document : translated) {
-            // Some have a name in their own language.
-            String name = document.getFileName().toString().replace("reto.md", "challenge.md");
-            Path original = document.getParent().getParent().resolve(name);
-            assertThat(commands(document)).as(document.toString()).isEqualTo(commands(original));
-        }
+
+        assertThat(pages("es"))
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(commands(page))
+                        .as(page.toString())
+                        .filteredOn(command -> !english.contains(command))
+                        .isEmpty());
+    }
+
+    @Test
+    void aTestRunsEachPageWithCommandsMarkedSh() {
+        String tests = text(Sources.ending("IT.java"));
+
+        assertThat(pages("start|guides|concepts|reference"))
+                .filteredOn(page -> Sources.lines(page).contains("```sh"))
+                .map(page -> '"' + MANUAL.relativize(page).toString() + '"')
+                .isNotEmpty()
+                .filteredOn(name -> !tests.contains(name))
+                .isEmpty();
+    }
+
+    @Test
+    void theMenuHasEveryPage() {
+        String menu = text(Sources.ending("mkdocs.yml"));
+
+        assertThat(pages("start|guides|concepts|reference|internals|es"))
+                .map(page -> " " + MANUAL.relativize(page))
+                .filteredOn(name -> !menu.contains(name))
+                .isEmpty();
+    }
+
+    @Test
+    void aTitleThatAMessageNamesExists() {
+        String manual = text(pages("start|guides|reference"));
+
+        assertThat(TITLE.matcher(text(Sources.ending(".java"))).results())
+                .map(title -> "# " + title.group(1) + "\n")
+                .isNotEmpty()
+                .filteredOn(heading -> !manual.contains(heading))
+                .isEmpty();
+    }
+
+    /// Outputs and the reference's tables cannot be wrapped.
+    @Test
+    void theGuidesHaveAtMost120Columns() {
+        assertThat(pages("start|guides|concepts"))
+                .flatMap(page -> prose(Sources.lines(page)))
+                .filteredOn(line -> line.length() > 120)
+                .isEmpty();
+    }
+
+    private static List<Path> pages(String sections) {
+        return Sources.ending(".md").stream()
+                .filter(page -> MANUAL.relativize(page.getParent()).toString().matches(sections))
+                .toList();
+    }
+
+    private static String text(List<Path> files) {
+        return files.stream().flatMap(file -> Sources.lines(file).stream()).collect(Collectors.joining("\n"));
     }
 
     private static List<String> commands(Path document) {
@@ -89,7 +144,7 @@ class DocumentsTest {
         boolean isCode = false;
         for (String line : Sources.lines(document)) {
             if (line.startsWith("```")) {
-                isCode = line.equals("```sh");
+                isCode = line.equals("```sh") || line.equals("```bash");
             } else if (isCode) {
                 commands.add(line.replaceFirst(" # .*", "").stripTrailing());
             }

@@ -49,6 +49,7 @@ public final class DoctorCommand implements Subcommand.Action {
             CommandUsage.Arity.NONE);
 
     private static final String OWN_NETWORKS = "/panal/network?compare=false";
+    private static final Path INSTALLED_PAGE = Path.of("/usr/share/doc/panal/manual/reference/problems.html");
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private final InspectedHost host;
@@ -86,7 +87,7 @@ public final class DoctorCommand implements Subcommand.Action {
                             "run `systemctl restart panal`; `journalctl -u panal` says what has happened")));
         }
         if (arguments.isOn("json")) {
-            session.out().println(Json.indented(shown(checks), "    "));
+            session.out().println(Json.indented(shown(checks, session), "    "));
         } else {
             print(session, checks);
         }
@@ -131,11 +132,11 @@ public final class DoctorCommand implements Subcommand.Action {
     private void look(Map<String, List<Finding>> checks) {
         checks.put("clock", HostChecks.clock(host));
 
-        checks.put("programs", HostChecks.programs(host));
-        checks.put("kernel", KernelChecks.version(host));
-        checks.put("modules", KernelChecks.modules(host));
-        checks.put("nftables", KernelChecks.nftables(host));
-        checks.put("control groups", KernelChecks.controlGroups(host));
+        checks.put(HostCheck.PROGRAMS.words(), HostChecks.programs(host));
+        checks.put(HostCheck.KERNEL.words(), KernelChecks.version(host));
+        checks.put(HostCheck.MODULES.words(), KernelChecks.modules(host));
+        checks.put(HostCheck.NFTABLES.words(), KernelChecks.nftables(host));
+        checks.put(HostCheck.CONTROL_GROUPS.words(), KernelChecks.controlGroups(host));
         checks.put("ports", PortChecks.taken(host));
     }
 
@@ -179,7 +180,7 @@ public final class DoctorCommand implements Subcommand.Action {
             checks.put("new containers run by " + runtime, List.of());
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
-                        "programs",
+                        HostCheck.PROGRAMS.words(),
                         (_, found) -> found.stream()
                                 .filter(Predicate.not(HostChecks.runc(host)::contains))
                                 .toList());
@@ -206,7 +207,7 @@ public final class DoctorCommand implements Subcommand.Action {
                     .filter(node -> !explained.contains(node.text("ID"))
                             && !node.text("ID").equals(list.node()))
                     .toList();
-            checks.put("connections to other nodes", ConnectionChecks.ways(host, others));
+            checks.put(HostCheck.CONNECTIONS_TO_OTHER_NODES.words(), ConnectionChecks.ways(host, others));
         }
         return isInSwarm && !list.isOfSwarm();
     }
@@ -236,10 +237,21 @@ public final class DoctorCommand implements Subcommand.Action {
                                 .formatted(finding.isNote() ? "note" : "WRONG", name, finding.what(), since));
                 session.out().println("       > " + finding.cure());
             }
+            if (!findings.isEmpty()) {
+                session.out().println("       see " + entry(name, session));
+            }
         });
     }
 
-    private static List<Map<String, @Nullable Object>> shown(Map<String, List<Finding>> checks) {
+    /// The address of a check's entry in the manual: in the source tree that the program runs from, or else where the
+    /// package puts it.
+    private static String entry(String check, Session session) {
+        Path source = Path.of(session.variable("PANAL_LAUNCHER"), "docs/reference/problems.md");
+        Path page = source.isAbsolute() && Files.exists(source) ? source : INSTALLED_PAGE;
+        return page.toUri() + "#" + check.replace(' ', '-');
+    }
+
+    private static List<Map<String, @Nullable Object>> shown(Map<String, List<Finding>> checks, Session session) {
         List<Map<String, @Nullable Object>> shown = new ArrayList<>();
         checks.forEach((name, findings) -> {
             List<Map<String, @Nullable Object>> found = new ArrayList<>();
@@ -247,6 +259,7 @@ public final class DoctorCommand implements Subcommand.Action {
                 Map<String, @Nullable Object> one = new LinkedHashMap<>();
                 one.put("What", finding.what());
                 one.put("Cure", finding.cure());
+                one.put("Manual", entry(name, session));
                 finding.listed().map().forEach(one::putIfAbsent);
                 one.remove("Cause");
                 found.add(one);

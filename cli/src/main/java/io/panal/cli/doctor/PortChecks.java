@@ -31,7 +31,8 @@ final class PortChecks {
                         "port %d/%s, for %s, is in use by %s"
                                 .formatted(port.number(), port.protocol(), port.what(), program.shown()),
                         program.name().equals("dockerd")
-                                ? "give Panal another port, as docs/moving.md describes: " + port.option()
+                                ? "give Panal another port, as \"Migrate from Docker Swarm\" in the manual describes: "
+                                        + port.option()
                                 : "stop that program, or give Panal another port: " + port.option()));
             }
         }

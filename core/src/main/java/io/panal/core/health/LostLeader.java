@@ -33,7 +33,7 @@ public final class LostLeader {
                 Kind.LEADER,
                 cause,
                 mayBeCutOff
-                        ? "this host may be cut off from a swarm that is well: check its network, and run `panal doctor` on another manager. If they are off, start them, or see Lost quorum in docs/operations.md"
+                        ? "this host may be cut off from a swarm that is well: check its network, and run `panal doctor` on another manager. If they are off, start them, or see \"Restore a lost quorum\" in the manual"
                         : "start, unlock or repair these managers, which loses nothing."
                                 + (silent.isEmpty()
                                         ? " `panal doctor` on them says what they lack"

@@ -89,7 +89,7 @@ final class NodeProblems {
         }
         String start = "start it; if it runs, `panal doctor` there says why it does not connect";
         if (seen.view().volumesOn(node.id()).stream().anyMatch(volume -> volume.isOwnedBy(node.id()))) {
-            return start + ". It has volumes: if it is lost for good, see docs/volumes.md";
+            return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
         }
         String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
         return (node.status().message().equals(Node.LEFT) ? "run" : start + ". If it is lost for good, run")

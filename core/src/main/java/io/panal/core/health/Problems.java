@@ -113,7 +113,7 @@ public final class Problems {
             Service service = seen.view().serviceNamed(route.service()).orElseThrow();
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
-            String cure = "docs/https.md has a cure for each reason"
+            String cure = "\"Route errors\" in the manual has a cure for each reason"
                     + (route.name().isEmpty() || route.own()
                             ? ""
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));

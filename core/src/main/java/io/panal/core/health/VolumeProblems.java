@@ -56,7 +56,9 @@ final class VolumeProblems {
             return unusable("is on %s, which was removed from the swarm", cureOfLoss());
         }
         if (owner.get().isDown()) {
-            return unusable("is on %s, which is down", "start the node; if it is lost for good, see docs/volumes.md");
+            return unusable(
+                    "is on %s, which is down",
+                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual");
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusable(

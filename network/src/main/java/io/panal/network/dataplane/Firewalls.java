@@ -86,7 +86,7 @@ final class Firewalls {
                 .takeWhile(rule -> !rule.dropsIpv4())
                 .anyMatch(rule -> rule.text().contains("panal"));
         String cure = "Panal does not override its drop; before that, accept what shall pass in a rule with `panal`"
-                + " in its comment (docs/firewalls.md, \"Your own drops\")";
+                + " in its comment (see \"Your own drops\" in the manual)";
         return chain.droppingIpv4()
                 .or(() -> mayHaveRule(chain)
                         ? Optional.empty()

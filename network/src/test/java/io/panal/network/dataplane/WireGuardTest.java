@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two nodes that advertise their addresses in a WireGuard network, as in `docs/wireguard.md`.
+/// Two nodes that advertise their addresses in a WireGuard network, as in `docs/guides/wireguard.md`.
 class WireGuardTest {
     /// wireguard-go names its socket by the interface, for all namespaces.
     private static final String DEVICE = "wg" + ProcessHandle.current().pid();

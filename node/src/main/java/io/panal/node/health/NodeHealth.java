@@ -212,7 +212,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         };
         String cure = membership.state().equals("locked")
                 ? "run `docker swarm unlock`"
-                : "docs/operations.md has each step, under Membership and Damaged files";
+                : "see \"Membership\" in the manual, or for a damaged file \"Repair a damaged node\" in the manual";
         return why.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, cure)))
                 .orElse(List.of());
     }

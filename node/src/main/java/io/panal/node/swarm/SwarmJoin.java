@@ -154,7 +154,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
             case Joined.OtherProgram _ ->
                 throw new HttpRefusal(
                         400,
-                        "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as docs/moving.md describes"
+                        "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as \"Migrate from Docker Swarm\" in the manual describes"
                                 .formatted(address));
             case Joined.Unanswered(String why, boolean isPortClosed) -> {
                 LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, why));

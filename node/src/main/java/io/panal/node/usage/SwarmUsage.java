@@ -57,7 +57,7 @@ public final class SwarmUsage {
         this.usages = usages;
     }
 
-    /// @return JSON, as docs/dashboard.md describes it
+    /// @return JSON, as docs/reference/dashboard.md describes it
     public byte[] of(View state, Subject subject) throws InterruptedException {
         Kept answer = kept(subject);
         answer.turn.lockInterruptibly();

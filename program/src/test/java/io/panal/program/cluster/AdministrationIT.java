@@ -165,7 +165,7 @@ class AdministrationIT {
         assertThat(place.docker("one", "swarm", "join-token", "-q", "worker").must())
                 .isNotEqualTo(token);
         assertThat(place.docker("one", "service", "ps", "-q", "sleeps").must()).isEqualTo(containers);
-        // As install.md removes a server: without a pause, and without force.
+        // As the manual removes a server: without a pause, and without force.
         place.docker("one", "node", "demote", "three").must();
         place.docker("three", "swarm", "leave").must();
         Eventually.is("the one that left", "Down", () -> swarm.status("one", "three"));

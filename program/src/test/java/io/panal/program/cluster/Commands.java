@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// Runs programs of this host and waits for their end.
 final class Commands {
     /// No command here takes long, so a timeout means an error.
-    private static final Duration TIMEOUT = Duration.ofSeconds(240);
+    static final Duration TIMEOUT = Duration.ofSeconds(240);
 
     private Commands() {}
 

@@ -1,59 +1,137 @@
 package io.panal.program.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Converts a guide's commands into one script, which stops at the first command that does not behave as described.
 ///
 /// The script runs all blocks marked `sh` as written, in order and in one shell. The comment after a command may
-/// say what to expect: `refused:` means that it fails, `shows TEXT` that its output contains the text before long,
-/// and `once ...` that it succeeds before long. Other commands must succeed at once.
-/// A block with a `title` becomes the file of that name.
+/// say what to expect: `refused:` and `fails:` mean that it fails, `shows TEXT` that its output contains the text
+/// before long, and `once ...` that it succeeds before long. Other commands must succeed at once.
+/// A block with a `title` becomes the file of that name. A block marked `text` right after commands is their output.
 final class Guide {
     private static final String PRELUDE = """
             set -eu
-            failed() { echo "guide: $1" >&2; exit 1; }
+            exec 2>&1
+            failed() { echo "guide: $1"; exit 1; }
             refused() { if eval "$1"; then failed "was not refused: $1"; fi; }
             until_well() {
-                end=$(($(date +%s) + 90))
+                end=$(($(date +%s) + 150))
                 until eval "$1"; do
-                    [ "$(date +%s)" -lt "$end" ] || failed "did not come true: $2"
-                    command sleep 0.3
+                    [ "$(date +%s)" -lt "$end" ] || failed "did not come true: $2: $said"
+                    command sleep 0.5
                 done
+                [ -z "$said" ] || echo "$said"
             }
-            once() { until_well "$1" "$1"; }
+            once() { command=$1; until_well 'said=$(eval "$command" 2>&1)' "$1"; }
             shows() { command=$2 text=$1; until_well shown "$2 says $1"; }
-            shown() { said=$(eval "$command" 2>&1) || true; echo "$said"; case $said in *"$text"*) ;; *) false ;; esac; }
+            shown() { said=$(eval "$command" 2>&1) || true; case $said in *"$text"*) ;; *) false ;; esac; }
             """;
 
+    private static final String BEGIN = "=== output";
+    private static final String END = "=== end";
+    private static final Pattern PRINTED = Pattern.compile("(?s)" + BEGIN + "\n(.*?)" + END);
+    private static final Pattern SHOWN = Pattern.compile("(```sh\n(?:(?!```).*\n)+```\n\n```text\n)((?:(?!```).*\n)*)");
+    private static final Pattern TABLE_HEAD = Pattern.compile("[A-Z][A-Z ]+ {3}[A-Z ]+");
+    private static final int SHOWN_LINES_MAX = 28;
+
     private Guide() {}
+
+    /// @param name such as `guides/https.md`
+    static Path page(String name) {
+        return Path.of("..", "docs", name);
+    }
 
     /// @param document a page in Markdown
     /// @param adapted changes each command for the place where it runs
     static String script(List<String> document, Path home, UnaryOperator<String> adapted) {
         List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         script.add("cd '%s'".formatted(home));
-        boolean isCode = false;
-        boolean isFile = false;
-        for (String line : document) {
-            if (line.startsWith("```")) {
-                isCode = line.equals("```sh");
-                if (isFile) {
-                    script.add("END_OF_FILE");
-                }
-                isFile = line.contains(" title=");
-                if (isFile) {
-                    script.add("cat >%s <<'END_OF_FILE'".formatted(line.replaceFirst(".* title=", "")));
-                }
-            } else if (isFile) {
-                script.add(adapted.apply(line));
-            } else if (isCode && !line.isBlank()) {
-                script.addAll(told(adapted.apply(line)));
+        for (int start = 0; start < document.size(); start++) {
+            String fence = document.get(start);
+            if (fence.startsWith("```")) {
+                int end =
+                        start + 1 + document.subList(start + 1, document.size()).indexOf("```");
+                List<String> lines =
+                        document.subList(start + 1, end).stream().map(adapted).toList();
+                boolean hasOutput =
+                        end + 2 < document.size() && document.get(end + 2).equals("```text");
+                script.addAll(block(fence, lines, hasOutput));
+                start = end;
             }
         }
         return String.join("\n", script) + "\n";
+    }
+
+    /// Checks that the page's tables have the columns that were printed. With `-Dpanal.rewrite=true`, it writes what
+    /// was printed into the page instead.
+    ///
+    /// @param printed by the page's scripts, in their order
+    static void compare(Path page, String printed) throws IOException {
+        Iterator<List<String>> outputs = PRINTED.matcher(printed)
+                .results()
+                .map(output -> shortened(output.group(1)))
+                .iterator();
+        boolean rewrites = Boolean.getBoolean("panal.rewrite");
+        String rewritten = SHOWN.matcher(Files.readString(page)).replaceAll(block -> {
+            List<String> output = outputs.next();
+            if (!rewrites) {
+                assertThat(block.group(2)).as("an output in %s", page).isNotEmpty();
+                assertThat(tableHeads(block.group(2).lines())).as("%s", page).isEqualTo(tableHeads(output.stream()));
+            }
+            return Matcher.quoteReplacement(block.group(1) + String.join("\n", output) + "\n");
+        });
+        if (rewrites) {
+            Files.writeString(page, rewritten);
+        }
+    }
+
+    private static List<String> tableHeads(Stream<String> lines) {
+        return lines.filter(TABLE_HEAD.asMatchPredicate())
+                .map(head -> head.replaceAll(" +", " "))
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> shortened(String output) {
+        List<String> lines = output.strip()
+                .lines()
+                .filter(line -> !line.startsWith("$ "))
+                .map(String::stripTrailing)
+                .dropWhile(String::isEmpty)
+                .toList();
+        int half = SHOWN_LINES_MAX / 2;
+        return lines.size() <= SHOWN_LINES_MAX
+                ? lines
+                : Stream.of(lines.subList(0, half), List.of("..."), lines.subList(lines.size() - half, lines.size()))
+                        .flatMap(List::stream)
+                        .toList();
+    }
+
+    private static List<String> block(String fence, List<String> lines, boolean hasOutput) {
+        List<String> script = new ArrayList<>();
+        if (fence.contains(" title=")) {
+            script.add("cat >%s <<'END_OF_FILE'".formatted(fence.replaceFirst(".* title=", "")));
+            script.addAll(lines);
+            script.add("END_OF_FILE");
+        } else if (fence.equals("```sh")) {
+            lines.stream().filter(line -> !line.isBlank()).forEach(line -> script.addAll(told(line)));
+            if (hasOutput) {
+                script.addFirst("echo " + BEGIN);
+                script.add("echo " + END);
+            }
+        }
+        return script;
     }
 
     private static List<String> told(String line) {
@@ -61,16 +139,17 @@ final class Guide {
         String command = hash < 0 ? line : line.substring(0, hash).stripTrailing();
         String comment = hash < 0 ? "" : line.substring(hash + 3);
         String quoted = quoted(command);
-        String told = comment.startsWith("refused:")
-                ? "refused " + quoted
-                : comment.startsWith("once ")
-                        ? "once " + quoted
-                        : comment.startsWith("shows ")
-                                ? "shows %s %s".formatted(quoted(comment.substring("shows ".length())), quoted)
-                                : command;
+        String told = command;
+        if (comment.startsWith("refused:") || comment.startsWith("fails:")) {
+            told = "refused " + quoted;
+        } else if (comment.startsWith("once ")) {
+            told = "once " + quoted;
+        } else if (comment.startsWith("shows ")) {
+            told = "shows %s %s".formatted(quoted(comment.substring("shows ".length())), quoted);
+        }
         // Do not print lines inside a loop; the loop prints them.
         boolean isWhole = !command.startsWith(" ") && !command.startsWith("done");
-        return isWhole ? List.of("echo " + quoted("+ " + command), told) : List.of(told);
+        return isWhole ? List.of("echo " + quoted("$ " + command), told) : List.of(told);
     }
 
     private static String quoted(String words) {

@@ -9,12 +9,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// All commands in docs/lab.md behave as the page says, with the docker client and with panal.
+/// All commands of the lab and of the challenge behave as their pages say; the lab's with the docker client and with
+/// panal.
 class GuideIT {
-    private static final Path PAGE = Path.of("..", "docs", "lab.md");
+    private static final Path LAB = Guide.page("start/lab.md");
+    private static final Path CHALLENGE = Guide.page("start/challenge.md");
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     /// The page's block of the lab's own commands, which [LabIT] runs.
@@ -34,21 +38,27 @@ class GuideIT {
 
     @Test
     void theLabsPageIsTrueOfTheDockerClientAndOfOurOwn() throws IOException {
-        List<String> page = Files.readString(PAGE)
+        List<String> page = Files.readString(LAB)
                 .replaceFirst(WHOLE_LAB, "")
                 .lines()
                 .flatMap(line -> said(line).stream())
                 .toList();
-        String script = Guide.script(page, Path.of("..").toRealPath(), this::inPlace);
+        int end = page.indexOf("## 10. Clean up");
+        // The challenge writes files beside its sources.
+        Commands.run("cp", "-R", "../examples", place.storage().toString()).must();
+        String script = Stream.of(page.subList(0, end), Files.readAllLines(CHALLENGE), page.subList(end, page.size()))
+                .map(part -> Guide.script(part, place.storage(), this::inPlace))
+                .collect(Collectors.joining());
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
         Ran ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
 
         assertThat(ran.must())
-                .contains("+ docker node ls")
-                .contains("+ panal node ls")
+                .contains("$ docker node ls")
+                .contains("$ panal node ls")
                 .contains("docker-swarm-worker-3")
-                .contains("+ panal lab rm");
+                .contains("$ panal lab rm");
+        Guide.compare(CHALLENGE, ran.out().replace(place.network(), "192.168.66."));
     }
 
     /// Without a docker client, readers type panal instead of docker. Commands that may be repeated run with both

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,10 +120,14 @@ final class Place implements AutoCloseable {
 
     /// Runs a command in a machine as root.
     Ran inside(String machine, String script) {
+        return inside(machine, script, Commands.TIMEOUT);
+    }
+
+    Ran inside(String machine, String script, Duration timeout) {
         try {
             List<String> line = new ArrayList<>(Machines.at(site()).entry(MachineName.of(machine), false, List.of()));
             line.addAll(List.of("/bin/bash", "-c", script));
-            return Commands.run(Map.of(), line);
+            return Commands.run(Map.of(), line, timeout);
         } catch (IOException failed) {
             return new Ran(script, 1, "", String.valueOf(failed.getMessage()));
         }

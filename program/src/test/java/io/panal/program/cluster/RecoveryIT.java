@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// docs/disaster-recovery.md is true, word by word; and backups of PostgreSQL are apart, proven, and restored whole.
+/// docs/guides/disaster-recovery.md is true, word by word; and backups of PostgreSQL are apart, proven, and restored
+/// whole.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
@@ -85,7 +86,7 @@ class RecoveryIT {
 
     /// Runs the blocks under one heading, with the PostgreSQL of this host's Debian.
     private String follow(String heading) throws IOException {
-        String section = Files.readString(Path.of("../docs/disaster-recovery.md"))
+        String section = Files.readString(Guide.page("guides/disaster-recovery.md"))
                 .split("\n## " + heading + "\n", 2)[1]
                 .split("\n## ", 2)[0];
         place.inside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(file)))

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every stream of the stock client carries 50 MB whole, or the client ends with a status other than 0.
 ///
-/// `docs/streams.md` describes the table; `streams.sh` has the functions and variables that its scripts use. The
+/// `docs/internals/streams.md` describes the table; `streams.sh` has the functions and variables that its scripts use.
+/// The
 /// tests that kill daemons come last, because they leave containers behind.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -139,7 +139,7 @@ class UsersIT {
     @Test
     void theGuideWorks() throws IOException {
         String said = shell(Guide.script(
-                        Files.readAllLines(Path.of("../docs/users.md")),
+                        Files.readAllLines(Guide.page("guides/users.md")),
                         home,
                         line -> line.replace("image: nginx", "image: " + managers.image())))
                 .must();

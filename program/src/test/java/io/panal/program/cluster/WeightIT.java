@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The memory of idle daemons. `docs/performance.md` has the exact figures; these limits allow for a busy host and
+/// The memory of idle daemons. `docs/internals/measurements.md` has the exact figures; these limits allow for a busy
+/// host and
 /// for the effects of other tests.
 @OnSharedCluster
 class WeightIT {

@@ -54,7 +54,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /// Sends a viewer `picture` and `history`, then `changes`, `event` and `fresh`, as described in
-    /// docs/play-api.md.
+    /// docs/reference/play-api.md.
     ///
     /// @param viewer is called on the watch's thread and must not block or change its argument
     /// @return ends this; a few more messages may follow

@@ -12,7 +12,7 @@ public record Event(Instant at, String kind, String subject, Text text) {
     /// A sentence in all languages of the page.
     public record Text(String en, String es) {}
 
-    /// The JSON for `event` in docs/play-api.md.
+    /// The JSON for `event` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode told = JsonNodeFactory.instance.objectNode();
         told.put("at", at.toString()).put("kind", kind).put("subject", subject);

@@ -61,7 +61,7 @@ final class History {
         }
     }
 
-    /// The JSON for `history` in docs/play-api.md.
+    /// The JSON for `history` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode told = JsonNodeFactory.instance.objectNode();
         ArrayNode pictures = told.putArray("pictures").add(first.whole(begin));

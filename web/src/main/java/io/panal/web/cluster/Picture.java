@@ -27,7 +27,7 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return new Picture(parts, Optional.of(why));
     }
 
-    /// The JSON for `picture` in docs/play-api.md.
+    /// The JSON for `picture` in docs/reference/play-api.md.
     ObjectNode whole(Instant at) {
         ObjectNode whole = stamped(at);
         tellReach(whole);
@@ -37,7 +37,7 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return whole;
     }
 
-    /// The JSON for `changes` in docs/play-api.md; empty if nothing differs.
+    /// The JSON for `changes` in docs/reference/play-api.md; empty if nothing differs.
     Optional<ObjectNode> since(Picture before, Instant at) {
         ObjectNode changes = stamped(at);
         ObjectNode gone = JsonNodeFactory.instance.objectNode();

@@ -2,7 +2,7 @@ package io.panal.web.cluster;
 
 import java.util.Locale;
 
-/// How a service is, in one word; docs/play-api.md explains each.
+/// How a service is, in one word; docs/reference/play-api.md explains each.
 enum ServiceCondition {
     HEALTHY,
     STARTING,

@@ -8,7 +8,7 @@ import java.util.List;
 
 /// Checks whether this host has memory for more machines.
 final class HostMemory {
-    /// An idle manager with its share of containerd (see `docs/performance.md`), and one or two containers.
+    /// An idle manager with its share of containerd (see `docs/internals/measurements.md`), and one or two containers.
     private static final long MACHINE_BYTES = 256L << 20;
     /// Memory that must stay free for the host itself.
     private static final long RESERVE_BYTES = 512L << 20;

@@ -21,7 +21,7 @@ import java.util.Set;
 
 /// A mirror of the public registry for all sessions. Each session reaches it at its own network's gateway.
 public final class Mirror implements Closeable {
-    /// The port that machines use, see `docs/machines.md`.
+    /// The port that machines use, see `docs/reference/machines.md`.
     static final int PORT = 5000;
 
     private static final Logger LOG = System.getLogger(Mirror.class.getName());

@@ -1,0 +1,188 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Follows the manual's guides on three servers, as a reader does: one after the other, in a shell on `server-1`.
+///
+/// A block that begins with `# on NAME` changes the server. `-Dpanal.rewrite=true` writes the outputs into the pages.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ManualIT {
+    private static final String FIRST = "server-1";
+    private static final List<String> SERVERS = List.of(FIRST, "server-2", "server-3");
+    private static final Pattern SERVER = Pattern.compile("```sh\n# on (\\S+)\n");
+    private static final Pattern TOKEN = Pattern.compile("SWMTKN\\S+");
+
+    private final Place place = Place.make();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
+    private ImageRegistry registry;
+    private HttpServer chat;
+    private Process s3;
+    private String repository;
+
+    @BeforeAll
+    void prepare() throws IOException {
+        place.create(SERVERS.toArray(String[]::new));
+        registry = ImageRegistry.in(place, "library/nginx", "library/postgres");
+        s3 = new ProcessBuilder(
+                        "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        chat = HttpServer.create(new InetSocketAddress(place.host(), 0), 0);
+        chat.createContext("/", exchange -> {
+            messages.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        chat.start();
+        manager("swarm", "init", "--advertise-addr", place.address(FIRST));
+        String token = manager("swarm", "join-token", "-q", "manager");
+        for (String other : SERVERS.subList(1, 3)) {
+            place.panal(other, "swarm", "join", "--token", token, place.address(FIRST) + ":2377")
+                    .must();
+        }
+        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+                        .lines())
+                .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
+        repository = Files.readString(Path.of(s3.inputReader().readLine()))
+                .replaceFirst("RESTIC_PASSWORD=.*", "RESTIC_PASSWORD=" + UUID.randomUUID());
+    }
+
+    @AfterAll
+    void remove() {
+        Optional.ofNullable(chat).ifPresent(server -> server.stop(0));
+        Optional.ofNullable(s3).ifPresent(Process::destroy);
+        Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
+        place.close();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @Order(1)
+    @ValueSource(
+            strings = {
+                "start/servers.md",
+                "guides/deploy-a-stack.md",
+                "guides/troubleshoot.md",
+                "guides/https.md",
+                "guides/certificates.md",
+                "guides/protect-a-route.md",
+                "guides/scale.md",
+                "guides/share-images.md",
+                "guides/schedule-a-job.md",
+                "guides/database.md",
+                "guides/move-a-volume.md",
+                "guides/back-up-a-volume.md",
+                "guides/maintenance.md",
+                "guides/alerts.md",
+                "guides/prometheus.md",
+                "guides/remove-a-server.md",
+                "guides/add-a-server.md"
+            })
+    void aGuideWorks(String page) throws IOException {
+        follow(page);
+    }
+
+    @Test
+    @Order(2)
+    void theShopHasAProvenBackupAnAlertAndAPipeline() throws IOException {
+        messages.clear();
+
+        follow("start/production.md");
+
+        assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
+                .contains("shop_db")
+                .doesNotContain("Never");
+        assertThat(messages).isNotEmpty();
+        assertThat(manager("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
+                .contains("shop_db 1/1")
+                .containsPattern("shop_web \\d+/([3-9]|10)");
+    }
+
+    @Test
+    @Order(3)
+    void theShopSurvivesTheLossOfItsDatabasesServer() throws IOException {
+        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db").equals("server-3")) {
+            manager("volume", "move", "shop_db", "server-3");
+        }
+        place.machine("kill", "server-3").must();
+
+        follow("guides/lost-node.md");
+    }
+
+    @Test
+    @Order(4)
+    void theSwarmSurvivesTheLossOfItsQuorum() throws IOException {
+        place.machine("kill", "server-2").must();
+
+        follow("guides/lost-quorum.md");
+
+        assertThat(manager("node", "ls", "-q")).hasLineCount(1);
+    }
+
+    private String manager(String... words) {
+        return place.panal(FIRST, words).must();
+    }
+
+    private void follow(String name) throws IOException {
+        Path page = Guide.page(name);
+        String printed = "";
+        for (String part : Files.readString(page).split("(?=" + SERVER + ")", -1)) {
+            String token = first(TOKEN, printed).map(MatchResult::group).orElse("");
+            String script = Guide.script(
+                    part.lines().toList(),
+                    Path.of("/root"),
+                    line -> inPlace(line).replace("--token TOKEN", "--token " + token));
+            String server = first(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
+            printed += place.inside(server, script, Duration.ofMinutes(10)).must() + "\n";
+        }
+        for (int i = 0; i < SERVERS.size(); i++) {
+            String real = place.address(SERVERS.get(i));
+            String shown = "10.0.0." + (i + 1);
+            // A column of a table keeps its width.
+            printed = printed.replace(real + "   ", shown + " ".repeat(real.length() - shown.length() + 3))
+                    .replace(real, shown);
+        }
+        Guide.compare(page, printed);
+    }
+
+    private static Optional<MatchResult> first(Pattern pattern, String text) {
+        return pattern.matcher(text).results().findFirst();
+    }
+
+    /// Replaces what the reader fills in by the test's own, and PostgreSQL 15 by that of this host's Debian.
+    private String inPlace(String line) {
+        if (line.matches("\\w+=YOUR_\\w+")) {
+            return "";
+        }
+        String hooks = "http://%s:%d/".formatted(place.host(), chat.getAddress().getPort());
+        return Pattern.compile("10\\.0\\.0\\.([123])\\b")
+                .matcher(line)
+                .replaceAll(address -> place.address("server-" + address.group(1)))
+                .replace("RESTIC_REPOSITORY=s3:https://s3.example.com/backups", repository)
+                .replaceFirst("https://(chat|watch)\\.example\\.com/", hooks)
+                .replace("postgres:15", "postgres");
+    }
+}

@@ -1,0 +1,114 @@
+"""What mkdocs does beside its own work when it builds the manual; docs/decisions/manual.md says why.
+
+A warning fails the build, because mkdocs.yml says strict.
+"""
+import copy
+import json
+import logging
+import os
+import pathlib
+import re
+import shutil
+import urllib.parse
+
+from mkdocs.structure.files import File
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+# Pages whose sources are outside docs, where the repository's readers expect them.
+BORROWED = {
+    "ARCHITECTURE.md": "internals/architecture.md",
+    "CHANGELOG.md": "reference/changelog.md",
+    "CONTRIBUTING.md": "internals/contributing.md",
+    "SECURITY.md": "internals/reporting.md",
+    "STYLE.md": "internals/style.md",
+    "bench/README.md": "internals/benchmarks.md",
+    "findings/README.md": "internals/findings.md",
+}
+# Their words would hide the pages for users among the results.
+UNSEARCHED = ("decisions/", "internals/measurements", "internals/findings", "internals/benchmarks", "reference/changelog")
+CODE_OR_LINK = re.compile(r"^```.*?^```|`[^`\n]*`|\[([^\]]*)\]\(([^)\s]+)\)", re.M | re.S)
+SEARCH = pathlib.Path(__file__).with_name("search.js")
+log = logging.getLogger("mkdocs.panal")
+
+
+def on_config(config):
+    """Names anchors as GitHub does, so that a link works in both places."""
+    config["mdx_configs"]["toc"]["slugify"] = lambda heading, _: re.sub(r"[^\w -]", "", heading.strip().lower()).replace(" ", "-")
+
+
+def on_files(files, config):
+    for source, page in BORROWED.items():
+        file = File(page, config["docs_dir"], config["site_dir"], config["use_directory_urls"])
+        file.abs_src_path = str(TREE / source)
+        files.append(file)
+
+
+def on_page_markdown(markdown, page, **_):
+    """Links follow the borrowed pages. The site has no other files of the source tree, so their links become their paths."""
+    def relink(found):
+        text, link = found.groups()
+        if not link or re.match(r"[a-z]+:|#", link):
+            return found[0]
+        path, mark, anchor = link.partition("#")
+        target = os.path.relpath(pathlib.Path(page.file.abs_src_path).parent / path, TREE)
+        if not (TREE / target).exists():
+            log.warning("%s links to %s, which does not exist", page.file.src_path, link)
+        if (TREE / target / "README.md").exists():
+            target += "/README.md"
+        if target not in BORROWED and not target.startswith("docs/"):
+            return f"`{target}`" if target.endswith(text) else f"{text} (`{target}`)"
+        place = BORROWED.get(target, target.removeprefix("docs/"))
+        return f"[{text}]({os.path.relpath(place, os.path.dirname(page.file.src_path))}{mark}{anchor})"
+
+    return CODE_OR_LINK.sub(relink, markdown)
+
+
+def on_page_context(context, **_):
+    """A page has the whole menu of its own tab only. That makes the site a quarter smaller."""
+    def pruned(section):
+        first = section
+        while first.children:
+            first = first.children[0]
+        short = copy.copy(section)
+        short.children = [first]
+        return short
+
+    context["nav"] = copy.copy(context["nav"])
+    context["nav"].items = [section if section.active else pruned(section) for section in context["nav"].items]
+
+
+def on_post_page(output, **_):
+    """The indentation of the menus is two thirds of a page's size."""
+    return re.sub(r"(<pre.*?</pre>)|\s*\n\s*", lambda found: found[1] or "\n", output, flags=re.S)
+
+
+def on_post_build(config):
+    site = pathlib.Path(config["site_dir"])
+    check_anchors(site)
+    search_without_server(site)
+    shutil.rmtree(site / "assets/javascripts/lunr")
+    for unused in [*site.rglob("*.map"), *site.glob("sitemap.*"), site / "404.html"]:
+        unused.unlink()
+
+
+def check_anchors(site):
+    pages = {path: path.read_text() for path in site.rglob("*.html")}
+    for path, text in pages.items():
+        for file, anchor in set(re.findall(r'href="([^":#]*)#([^"]+)"', text)):
+            target = (path.parent / (file or path.name)).resolve()
+            if f'id="{urllib.parse.unquote(anchor)}"' not in pages.get(target, ""):
+                log.warning("%s links to %s#%s, which does not exist", path.relative_to(site), file, anchor)
+
+
+def search_without_server(site):
+    file = site / "search/search_index.json"
+    index = json.loads(file.read_text())
+    index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(UNSEARCHED)]
+    # Before version 9 of the theme, a page's entry repeats the text of all its sections, which then hides them.
+    for page, first in zip(index["docs"], index["docs"][1:]):
+        if first["location"].startswith(page["location"] + "#") and first["text"] in page["text"]:
+            page["text"] = first["text"]
+    text = json.dumps(index, separators=(",", ":"), ensure_ascii=False)
+    file.write_text(text)
+    [worker] = site.glob("assets/javascripts/workers/search.*.js")
+    file.with_suffix(".js").write_text(f"var __index = {text}, __worker = {json.dumps(worker.read_text())};\n{SEARCH.read_text()}")
