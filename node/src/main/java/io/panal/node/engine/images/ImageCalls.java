@@ -6,9 +6,9 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.Filters;
-import io.panal.core.codec.Codec;
 import io.panal.core.host.ImageParameters;
 import io.panal.core.sharing.NeededImages;
+import io.panal.core.text.ImagePatterns;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -89,6 +89,7 @@ public final class ImageCalls {
         if (!asked.filter().isEmpty()) {
             wanted.add(asked.filter());
         }
+        var patterns = new ImagePatterns(wanted);
         List<ImageJson.Shown> listed = new ArrayList<>();
         Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
         Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
@@ -102,7 +103,7 @@ public final class ImageCalls {
         for (ImageJson.Shown shown : all) {
             boolean fits = filters.labels("label", shown.image().configuration().labels())
                     && dangling.map(own -> own == shown.tags().isEmpty()).orElse(true)
-                    && (wanted.isEmpty() || wanted.stream().anyMatch(pattern -> matches(pattern, shown)));
+                    && (wanted.isEmpty() || !shown.matching(patterns).names().isEmpty());
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
             boolean hidden = shown.isStep() && (!isWhole || ancestry.isCached(shown));
@@ -112,7 +113,7 @@ public final class ImageCalls {
         }
         JsonBodies.list(call, listed, shown -> {
             List<Container> own = users.of(shown.image());
-            ObjectNode node = ImageJson.listed(shown, own.size(), ancestry.parent(shown));
+            ObjectNode node = ImageJson.listed(shown.matching(patterns), own.size(), ancestry.parent(shown));
             node.set("Descriptor", manifests.target(shown.image()));
             if (asked.manifests()) {
                 node.set("Manifests", manifests.all(shown.image(), own));
@@ -120,7 +121,6 @@ public final class ImageCalls {
             if (asked.sharedSize()) {
                 node.put("SharedSize", shared.bytesOf(shown.image()));
             }
-            narrow(node, wanted);
             OlderImages.list(node, call.version());
             return node;
         });
@@ -132,29 +132,6 @@ public final class ImageCalls {
             made.add(require(name).createdAt());
         }
         return made.stream();
-    }
-
-    /// Go's `path.Match`: a star matches anything but a slash.
-    private static boolean matches(String pattern, ImageJson.Shown shown) {
-        return shown.tags().stream().anyMatch(tag -> matches(pattern, tag));
-    }
-
-    private static boolean matches(String pattern, String tag) {
-        String expression =
-                "\\Q" + pattern.replace("\\E", "").replace("*", "\\E[^/]*\\Q").replace("?", "\\E[^/]\\Q") + "\\E";
-        return tag.matches(expression) || tag.replaceFirst(":[^:/]*$", "").matches(expression);
-    }
-
-    /// A filter by name also hides the image's other names.
-    private static void narrow(ObjectNode node, List<String> wanted) {
-        if (!wanted.isEmpty()) {
-            List<String> tags = JsonBodies.texts(node.path("RepoTags"));
-            node.set(
-                    "RepoTags",
-                    Codec.JSON.tree(tags.stream()
-                            .filter(tag -> wanted.stream().anyMatch(pattern -> matches(pattern, tag)))
-                            .toList()));
-        }
     }
 
     private StoredImage require(String name) throws IOException {

@@ -5,6 +5,7 @@ import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
+import io.panal.core.text.ImagePatterns;
 import io.panal.http.HttpRefusal;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Times;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -38,6 +40,17 @@ public final class ImageJson {
                     .filter(name -> !name.contains("@") && !ImageStore.isInternal(name))
                     .map(ImageNames::brief)
                     .toList();
+        }
+
+        /// A filter by name also hides the image's other names.
+        Shown matching(ImagePatterns patterns) {
+            var kept = patterns.shown(
+                    Stream.concat(tags().stream(), digests().stream()).toList());
+            return new Shown(
+                    image,
+                    names.stream()
+                            .filter(name -> !ImageStore.isInternal(name) && kept.contains(ImageNames.brief(name)))
+                            .toList());
         }
 
         /// Whether this is only the result of a build's step.
