@@ -1,5 +1,6 @@
 package io.panal.builder.dockerfile;
 
+import io.panal.core.text.ExposedPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,8 +77,7 @@ final class Metadata {
                 yield "EXPOSE " + String.join(" ", ports);
             }
             case "VOLUME" -> {
-                List<String> volumes =
-                        instruction.list().isPresent() ? instruction.list().get() : instruction.split(variables);
+                List<String> volumes = volumes(instruction, variables);
                 volumes.forEach(volume -> draft.member("Volumes", volume));
                 yield "VOLUME [%s]".formatted(String.join(" ", volumes));
             }
@@ -97,14 +97,28 @@ final class Metadata {
         };
     }
 
-    private static void expose(String port, ImageDraft draft, TextBudget budget) throws BuildException {
-        String[] parts = port.split("/", 2);
-        String[] ends = parts[0].split("-", 2);
-        if (!parts[0].matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
-            throw new BuildException("invalid containerPort: " + port);
+    private static List<String> volumes(Instruction instruction, Map<String, String> variables) throws BuildException {
+        if (instruction.list().isEmpty()) {
+            return instruction.split(variables);
         }
-        for (int each = Integer.parseInt(ends[0]); each <= Integer.parseInt(ends[ends.length - 1]); each++) {
-            draft.member("ExposedPorts", budget.spend(each + "/" + (parts.length == 2 ? parts[1] : "tcp")));
+        List<String> volumes = new ArrayList<>();
+        for (String path : instruction.list().get()) {
+            volumes.add(instruction.fill(path, variables));
+        }
+        return volumes;
+    }
+
+    /// Docker also accepts the form of `--publish` here, and ignores the host's part.
+    private static void expose(String text, ImageDraft draft, TextBudget budget) throws BuildException {
+        String port = text.substring(text.lastIndexOf(':') + 1);
+        ExposedPorts.Range range =
+                ExposedPorts.range(port).orElseThrow(() -> new BuildException("invalid containerPort: " + port));
+        String protocol = ExposedPorts.protocol(port);
+        if (!ExposedPorts.PROTOCOLS.contains(protocol)) {
+            throw new BuildException("invalid proto: %s: use tcp, udp or sctp".formatted(protocol));
+        }
+        for (int each = range.first(); each <= range.last(); each++) {
+            draft.member("ExposedPorts", budget.spend(each + "/" + protocol));
         }
     }
 

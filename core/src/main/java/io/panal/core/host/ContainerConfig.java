@@ -7,13 +7,14 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.text.ExposedPorts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// What runs in a container, independent of its host (Engine API, ContainerConfig).
 ///
-/// @param exposedPorts `number/protocol`, each with an empty object
+/// @param exposedPorts as the client wrote them, each with an empty object; see [#ports]
 /// @param volumes      paths in the container, each with an empty object
 /// @param macAddress   on the network in its network mode
 /// @param networkDisabled means the network mode `none`, whatever the request says of networks
@@ -34,6 +35,11 @@ public record ContainerConfig(
         String macAddress,
         boolean networkDisabled,
         Optional<ContainerSpec.HealthConfig> healthcheck) {
+
+    /// Each port that the container or its image exposes, as `number/protocol`.
+    public List<String> ports(List<String> ofImage) {
+        return ExposedPorts.each(ofImage, exposedPorts.keySet());
+    }
 
     /// Empty fields use the image's values.
     ///

@@ -199,8 +199,7 @@ public final class ContainerStarts implements Supervisor {
         List<Link> all = new ArrayList<>();
         for (LinkNames.Linked link : new LinkNames(new ContainerLookup(containers)).of(container)) {
             Container other = link.other();
-            List<String> exposed = new ArrayList<>(portsOfImage(other));
-            exposed.addAll(ContainerDetails.of(other).config().exposedPorts().keySet());
+            List<String> exposed = ContainerDetails.of(other).config().ports(portsOfImage(other));
             links.address(other)
                     .ifPresent(address ->
                             all.add(new Link(LinkNames.name(container, link), other.id(), address, exposed)));

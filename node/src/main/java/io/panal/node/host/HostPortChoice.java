@@ -1,8 +1,11 @@
 package io.panal.node.host;
 
+import static io.panal.core.text.ExposedPorts.protocol;
+
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.HostConfig.PortBinding;
+import io.panal.core.text.ExposedPorts;
 import io.panal.network.dataplane.FreePort;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
@@ -36,12 +39,13 @@ final class HostPortChoice {
     /// @param ofImage exposed ports, `port/protocol`
     synchronized Map<String, List<PortBinding>> choose(Container container, List<String> ofImage) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
-        Map<String, List<PortBinding>> asked =
-                new LinkedHashMap<>(details.hostConfig().portBindings());
+        Map<String, List<PortBinding>> asked = new LinkedHashMap<>();
+        details.hostConfig()
+                .portBindings()
+                .forEach((port, bindings) -> asked.computeIfAbsent(ExposedPorts.usual(port), _ -> new ArrayList<>())
+                        .addAll(bindings));
         if (details.hostConfig().publishAllPorts()) {
-            details.config().exposedPorts().keySet().forEach(port -> asked.putIfAbsent(port, List.of()));
-            ofImage.forEach(port -> asked.putIfAbsent(port, List.of()));
-            check(asked);
+            details.config().ports(ofImage).forEach(port -> asked.putIfAbsent(port, List.of()));
         }
         Set<Integer> own = new HashSet<>();
         starting.put(container.id(), own);
@@ -75,10 +79,6 @@ final class HostPortChoice {
 
     private static boolean isFixed(String published) {
         return published.matches(NUMBER) && Integer.parseInt(published) > 0;
-    }
-
-    private static String protocol(String port) {
-        return port.contains("/") ? port.substring(port.indexOf('/') + 1) : "tcp";
     }
 
     private boolean isPromised(int port) {
@@ -158,12 +158,7 @@ final class HostPortChoice {
 
     /// One number is a range too.
     private static boolean isRange(String text) {
-        if (!text.matches(NUMBER + "(-" + NUMBER + ")?")) {
-            return false;
-        }
-        String[] ends = text.split("-", 2);
-        int last = Integer.parseInt(ends[ends.length - 1]);
-        return Integer.parseInt(ends[0]) <= last && last <= LAST_PORT;
+        return !text.contains("/") && ExposedPorts.range(text).isPresent();
     }
 
     private static void refuse(boolean wrong, String port) throws ContainersException {

@@ -11,6 +11,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.text.ExposedPorts;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.Sandbox;
@@ -104,6 +105,7 @@ final class NetworkWork implements AutoCloseable {
         }
         Set<Integer> exposed = images.findWhole(container.plan().image()).stream()
                 .flatMap(image -> image.configuration().ports().stream())
+                .map(ExposedPorts::usual)
                 // An image that exposes a range does not say which of its ports the program uses.
                 .filter(port -> port.matches("[0-9]{1,5}/tcp"))
                 .map(port -> Integer.valueOf(port.substring(0, port.indexOf('/'))))

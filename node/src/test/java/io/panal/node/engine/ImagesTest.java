@@ -2,6 +2,9 @@ package io.panal.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.images.registry.RegistryServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,5 +212,74 @@ class ImagesTest extends OnOneEngine {
                 .isEqualTo(id);
         docker("rm", "stays");
         docker("rmi", "moving", id);
+    }
+
+    @Test
+    void aListByNameShowsAnImageOnceAfterAPullAndATag() throws Exception {
+        var anywhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (RegistryServer registry = RegistryServer.start(anywhere, directory.resolve("registry"))) {
+            String far = "127.0.0.1:%d/far".formatted(registry.address().getPort());
+            build(far);
+            docker("push", far);
+            docker("rmi", far);
+            docker("pull", far);
+            docker("tag", far, "near");
+
+            assertThat(docker("images", "-q", "near").lines()).hasSize(1);
+            assertThat(docker("images", "-q", far)).isEqualTo(docker("images", "-q", "near"));
+            String digest = docker("images", "--digests", "--format", "{{.Digest}}", far + ":latest")
+                    .strip();
+            assertThat(digest).matches("sha256:\\w+");
+            assertThat(docker("images", "-q", far + "@" + digest)).isEqualTo(docker("images", "-q", "near"));
+            docker("rmi", far, "near");
+        }
+    }
+
+    @Test
+    void exposedPortsInAnySpellingArePublished() throws Exception {
+        Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nEXPOSE 80/TCP 90-91/UDP 70/ 0100 8080:81\n");
+        docker("build", "-t", "capitals", directory.toString());
+        docker("create", "--name", "capitals", "capitals", "true");
+        docker("commit", "-c", "EXPOSE 82/Tcp", "capitals", "changed");
+        // The settings of a commit are stored unchanged, like those of an image from elsewhere.
+        SdkCallsTest.ask("POST", "/commit?container=capitals&repo=foreign", """
+                {"ExposedPorts":{"83/TCP":{},"84":{},"85-86/tcp":{},"http":{},"87/xyz":{}}}""");
+
+        assertThat(docker("inspect", "-f", "{{range $p, $_ := .Config.ExposedPorts}}{{$p}} {{end}}", "changed"))
+                .isEqualTo("100/tcp 70/tcp 80/tcp 81/tcp 82/tcp 90/udp 91/udp \n");
+        assertThat(docker("run", "-dP", "--name", "spelled", "--expose", "88/TCP", "foreign", "sleep", "1000"))
+                .matches("\\w{64}\n");
+        assertThat(docker("port", "spelled")
+                        .lines()
+                        .map(line -> line.split(" ", 2)[0])
+                        .distinct())
+                .containsExactlyInAnyOrder(
+                        "70/tcp 80/tcp 81/tcp 83/tcp 84/tcp 85/tcp 86/tcp 88/tcp 100/tcp 90/udp 91/udp".split(" ", -1));
+        assertThat(docker("ps", "-f", "expose=88", "--format", "{{.Names}} {{.Ports}}"))
+                .startsWith("spelled ")
+                .contains("->80/tcp");
+        docker("rm", "-f", "spelled", "capitals");
+        docker("rmi", "foreign", "changed", "capitals");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80/xyz, invalid proto: xyz", "70000, invalid containerPort", "90-80, invalid containerPort"})
+    void anImportExposesNoInvalidPort(String port, String refusal) throws Exception {
+        Path archive = Files.write(directory.resolve("empty.tar"), new byte[1024]);
+
+        assertThat(docker("import", "-c", "EXPOSE " + port, archive.toString())).contains(refusal);
+    }
+
+    @Test
+    void theVolumeFilterFindsABindMountByEitherEnd() throws Exception {
+        String id = docker("create", "-v", directory + ":/bound", "busybox");
+
+        assertThat(docker("ps", "-aq", "--no-trunc", "--filter", "volume=" + directory))
+                .isEqualTo(id);
+        assertThat(docker("ps", "-aq", "--no-trunc", "--filter", "volume=/bound"))
+                .isEqualTo(id);
+        assertThat(docker("ps", "-aq", "--filter", "volume=" + directory + "/other"))
+                .isEmpty();
+        docker("rm", id.strip());
     }
 }

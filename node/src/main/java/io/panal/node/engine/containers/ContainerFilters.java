@@ -1,5 +1,7 @@
 package io.panal.node.engine.containers;
 
+import static io.panal.core.text.ExposedPorts.protocol;
+
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.MountPlan;
@@ -111,13 +113,9 @@ final class ContainerFilters {
         ContainerDetails details = ContainerDetails.of(container);
         return filters.all("expose").isEmpty()
                 || Stream.concat(
-                                details.config().exposedPorts().keySet().stream(),
+                                details.config().ports(List.of()).stream(),
                                 details.hostConfig().portBindings().keySet().stream())
                         .anyMatch(port -> isAmong(port.split("/", 2)[0], protocol(port), filters.all("expose")));
-    }
-
-    private static String protocol(String port) {
-        return port.contains("/") ? port.substring(port.indexOf('/') + 1) : "tcp";
     }
 
     private static boolean isAmong(String port, String protocol, List<String> wanted) {
@@ -163,6 +161,7 @@ final class ContainerFilters {
         return filters.all("volume").isEmpty()
                 || container.plan().mounts().stream()
                         .anyMatch(mount -> filters.exact("volume", mount.target())
+                                || (mount instanceof MountPlan.Bind bind && filters.exact("volume", bind.source()))
                                 || (mount instanceof MountPlan.Volume volume
                                         && filters.exact("volume", Volumes.nameOf(Path.of(volume.source())))));
     }

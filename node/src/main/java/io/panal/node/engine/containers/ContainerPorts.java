@@ -2,6 +2,7 @@ package io.panal.node.engine.containers;
 
 import io.panal.containers.plan.Container;
 import io.panal.core.host.HostConfig.PortBinding;
+import io.panal.core.text.ExposedPorts;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerDetails;
 import java.nio.file.Files;
@@ -22,11 +23,10 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
     private static final String ALL = "0.0.0.0";
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");
 
-    /// A port without a protocol, as compose exposes it, is the same as that port of TCP.
+    /// Containers that an earlier release has started may have a port without a protocol.
     ContainerPorts {
         Map<String, List<PortBinding>> merged = new TreeMap<>();
-        bindings.forEach((port, published) -> merged.computeIfAbsent(
-                        port.contains("/") ? port : port + "/tcp", _ -> new ArrayList<>())
+        bindings.forEach((port, published) -> merged.computeIfAbsent(ExposedPorts.usual(port), _ -> new ArrayList<>())
                 .addAll(published));
         bindings = merged;
     }
@@ -43,8 +43,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
                 && !mode.equals("none")
                 && !mode.startsWith("container:");
         if (shown) {
-            ofImage.forEach(port -> bindings.put(port, List.of()));
-            details.config().exposedPorts().keySet().forEach(port -> bindings.put(port, List.of()));
+            details.config().ports(ofImage).forEach(port -> bindings.put(port, List.of()));
             details.ports()
                     .forEach((port, published) -> bindings.put(port, publishedOn.isPresent() ? published : List.of()));
         }

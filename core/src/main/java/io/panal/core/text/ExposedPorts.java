@@ -1,0 +1,63 @@
+package io.panal.core.text;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The ports of a container, as images and clients write them: `80`, `80/TCP`, `8000-8010/udp`.
+public final class ExposedPorts {
+    public static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
+
+    private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?");
+    private static final int LAST_PORT = 65_535;
+
+    private ExposedPorts() {}
+
+    /// Both ends belong to the range.
+    public record Range(int first, int last) {}
+
+    /// The protocol in lower case, known or not; `tcp` if the text names none.
+    public static String protocol(String port) {
+        String[] parts = port.split("/", 2);
+        return parts.length < 2 || parts[1].isEmpty() ? "tcp" : parts[1].toLowerCase(Locale.ROOT);
+    }
+
+    /// The same text with its [#protocol].
+    public static String usual(String port) {
+        return port.split("/", 2)[0] + "/" + protocol(port);
+    }
+
+    /// The numbers before the protocol; empty if they are no port and no range of ports.
+    public static Optional<Range> range(String port) {
+        Matcher numbers = NUMBERS.matcher(port.split("/", 2)[0]);
+        if (!numbers.matches()) {
+            return Optional.empty();
+        }
+        int first = Integer.parseInt(numbers.group(1));
+        int last = numbers.group(2) == null ? first : Integer.parseInt(numbers.group(2));
+        return first <= last && last <= LAST_PORT ? Optional.of(new Range(first, last)) : Optional.empty();
+    }
+
+    /// Each port that an image or its container exposes, once, as `number/protocol`.
+    ///
+    /// A text that names no port is left out, because Docker starts such a container too.
+    public static List<String> each(Collection<String> ofImage, Collection<String> ofContainer) {
+        Map<String, BitSet> exposed = new TreeMap<>();
+        Stream.concat(ofImage.stream(), ofContainer.stream())
+                .filter(port -> PROTOCOLS.contains(protocol(port)))
+                .forEach(port -> range(port)
+                        .ifPresent(range -> exposed.computeIfAbsent(protocol(port), _ -> new BitSet())
+                                .set(Math.max(1, range.first()), range.last() + 1)));
+        List<String> ports = new ArrayList<>();
+        exposed.forEach((protocol, numbers) -> numbers.stream().forEach(number -> ports.add(number + "/" + protocol)));
+        return ports;
+    }
+}
