@@ -118,6 +118,7 @@ public record Build(
     /// @param directory the working directory; empty for the root
     /// @param user empty for root
     /// @param network `none`, `host`, or empty for the build's network
+    /// @param volumes paths at which the command works on a copy, so that the image does not get its changes
     public record Command(
             String image,
             List<String> arguments,
@@ -125,7 +126,8 @@ public record Build(
             String directory,
             String user,
             String network,
-            List<Mount> mounts) {}
+            List<Mount> mounts,
+            List<String> volumes) {}
 
     /// Owner and permissions of a file.
     ///

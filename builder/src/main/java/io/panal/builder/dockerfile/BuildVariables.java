@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /// The build arguments of a stage. Only one thread may use them.
 ///
-/// If `ARG` and `ENV` have the same name, the later one applies, as in Docker 28.5.
+/// If `ARG` and `ENV` have the same name, the later one applies with BuildKit, and `ENV` with the classic builder,
+/// as in Docker 28.5.
 final class BuildVariables {
     /// Commands get these arguments even without `ARG`. They do not affect whether a cached result is used.
     static final Set<String> PROXIES = Set.of(
@@ -26,11 +27,13 @@ final class BuildVariables {
 
     private final Map<String, String> given;
     private final Map<String, String> globals;
+    private final BuildHistory builder;
     private final Map<String, String> arguments = new TreeMap<>();
 
     /// @param given `--build-arg`
     /// @param globals arguments from before the first stage
-    BuildVariables(Map<String, String> given, Map<String, String> globals) {
+    BuildVariables(Map<String, String> given, Map<String, String> globals, BuildHistory builder) {
+        this.builder = builder;
         this.given = given;
         this.globals = globals;
     }
@@ -57,9 +60,12 @@ final class BuildVariables {
                     .or(() -> Optional.ofNullable(globals.get(argument.name())))
                     .ifPresent(value -> arguments.put(argument.name(), value));
         }
+        if (builder == BuildHistory.CLASSIC) {
+            hide(environment.keySet());
+        }
     }
 
-    /// Removes arguments, because a later `ENV` replaces them.
+    /// Removes arguments, because an `ENV` replaces them.
     void hide(Set<String> names) {
         arguments.keySet().removeAll(names);
     }
@@ -76,10 +82,13 @@ final class BuildVariables {
         return pairs(arguments);
     }
 
-    List<String> proxies() {
+    List<String> proxies(Map<String, String> environment) {
         Map<String, String> proxies = new TreeMap<>(given);
         proxies.keySet().retainAll(PROXIES);
         proxies.keySet().removeAll(arguments.keySet());
+        if (builder == BuildHistory.CLASSIC) {
+            proxies.keySet().removeAll(environment.keySet());
+        }
         return pairs(proxies);
     }
 

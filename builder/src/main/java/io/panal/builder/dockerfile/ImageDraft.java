@@ -82,6 +82,10 @@ final class ImageDraft {
         config().withObjectProperty(key).putObject(name);
     }
 
+    List<String> volumes() {
+        return List.copyOf(config().path("Volumes").propertyNames());
+    }
+
     void label(String name, String value) {
         config().withObjectProperty("Labels").put(name, value);
     }

@@ -60,7 +60,7 @@ final class Stage {
         this.number = numbers.first();
         this.context = context;
         this.scope = new BuildVariables(
-                builder.build().options().arguments(), builder.plan().arguments());
+                builder.build().options().arguments(), builder.plan().arguments(), history());
         this.commands = new StageCommands(builder, part.index(), mounted);
     }
 

@@ -52,7 +52,7 @@ final class StageCommands {
             this.draft = draft.copy();
             this.words = words;
             this.environment = scope.declared();
-            this.proxies = scope.proxies();
+            this.proxies = scope.proxies(draft.environment());
         }
 
         /// The text for `docker history`. It contains no mounts, and therefore no secrets.
@@ -65,6 +65,7 @@ final class StageCommands {
             StringBuilder key = new StringBuilder(shown());
             instruction.documents().forEach(document -> key.append('\n').append(document.text()));
             key.append("\n").append(instruction.flags());
+            volumes().forEach(volume -> key.append("\nvolume ").append(volume));
             for (Wanted mount : words.mounts()) {
                 if (mount.wish().type().equals("bind")) {
                     key.append('\n').append(fingerprint(mount));
@@ -103,7 +104,13 @@ final class StageCommands {
                     draft.text("WorkingDir"),
                     draft.text("User"),
                     instruction.flag("network").equals("default") ? "" : instruction.flag("network"),
-                    mounts);
+                    mounts,
+                    volumes());
+        }
+
+        /// The classic builder discards what a command writes below a `VOLUME`; BuildKit keeps it.
+        private List<String> volumes() {
+            return builder.build().options().history() == BuildHistory.CLASSIC ? draft.volumes() : List.of();
         }
 
         @Override

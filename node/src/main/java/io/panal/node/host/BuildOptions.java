@@ -60,6 +60,7 @@ public final class BuildOptions {
         request.set("Cmd", Codec.JSON.tree(command.arguments()));
         request.set("Env", Codec.JSON.tree(command.environment()));
         request.putObject("Healthcheck").putArray("Test").add("NONE");
+        command.volumes().forEach(request.putObject("Volumes")::putObject);
         request.putObject("NetworkingConfig");
         request.putObject("HostConfig")
                 .setAll((ObjectNode) Codec.JSON.tree(options))

@@ -172,7 +172,7 @@ public final class BuildRuns implements Build.Runs {
         try {
             boolean _ = SingleUseThread.run(() -> {
                 if (!stays && host.containers().find(id).isPresent()) {
-                    host.containers().remove(id, true);
+                    host.containers().removeWithVolumes(id, true);
                 }
                 host.networks().detach(id);
                 return true;

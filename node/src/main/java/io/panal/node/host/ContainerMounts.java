@@ -45,9 +45,12 @@ final class ContainerMounts {
     /// @param prepared by the daemon; they replace mounts of the request at the same place
     List<MountPlan> of(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
-        if (image.volumes().size() > MOST_IMAGE_VOLUMES) {
-            throw ContainersException.invalid("the image asks for %d volumes, and may ask for at most %d"
-                    .formatted(image.volumes().size(), MOST_IMAGE_VOLUMES));
+        boolean isOfBuild = details.origin().owner() instanceof Owner.Build;
+        int asked = Math.max(
+                image.volumes().size(), isOfBuild ? details.config().volumes().size() : 0);
+        if (asked > MOST_IMAGE_VOLUMES) {
+            throw ContainersException.invalid(
+                    "the image asks for %d volumes, and may ask for at most %d".formatted(asked, MOST_IMAGE_VOLUMES));
         }
         refuseOtherDriver(details, image);
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
@@ -68,8 +71,8 @@ final class ContainerMounts {
         for (String target : details.config().volumes().keySet()) {
             anonymous(mounts, target);
         }
-        // What a command of a build writes there belongs to the image, as with BuildKit.
-        for (String target : details.origin().owner() instanceof Owner.Build ? List.<String>of() : image.volumes()) {
+        // The builder decides which volumes its commands get.
+        for (String target : isOfBuild ? List.<String>of() : image.volumes()) {
             if (!(details.origin().owner().isOfService() && isInNamedVolume(place(target), mounts))) {
                 anonymous(mounts, target);
             }
