@@ -21,6 +21,7 @@ import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -29,6 +30,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
@@ -65,19 +67,26 @@ public final class Authority {
         var name = X500Name.getInstance(new X500Principal("CN=swarm-ca").getEncoded());
         try {
             var builder = builder(name, name, pair.getPublic(), now, ROOT_VALIDITY);
-            addAuthoritysExtensions(builder, pair.getPublic());
+            addAuthoritysExtensions(builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
             return new Authority(signed(builder, pair.getPrivate()), pair.getPrivate(), List.of());
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("a new root cannot be made", e);
         }
     }
 
-    private static void addAuthoritysExtensions(X509v3CertificateBuilder builder, PublicKey key)
-            throws IOException, GeneralSecurityException {
+    private static void addAuthoritysExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key)
+            throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        builder.addExtension(
-                Extension.subjectKeyIdentifier, false, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+        builder.addExtension(Extension.subjectKeyIdentifier, false, key);
+    }
+
+    /// Programs compute this id in different ways, and a node finds a certificate's root by it.
+    private static SubjectKeyIdentifier keyId(X509Certificate root) throws IOException, GeneralSecurityException {
+        byte[] own = root.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        return own == null
+                ? new JcaX509ExtensionUtils().createSubjectKeyIdentifier(root.getPublicKey())
+                : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(own));
     }
 
     /// Signs another root, so that nodes that trust only this one accept certificates of the other.
@@ -89,11 +98,11 @@ public final class Authority {
                     next.getPublicKey(),
                     now,
                     bounded(now, Duration.between(now, next.getNotAfter().toInstant())));
-            addAuthoritysExtensions(builder, next.getPublicKey());
+            addAuthoritysExtensions(builder, keyId(next));
             builder.addExtension(
                     Extension.authorityKeyIdentifier,
                     false,
-                    new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
+                    new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
             return signed(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign the next one", e);
@@ -178,7 +187,7 @@ public final class Authority {
             builder.addExtension(
                     Extension.authorityKeyIdentifier,
                     false,
-                    new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
+                    new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
             return signed(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign for " + name, e);

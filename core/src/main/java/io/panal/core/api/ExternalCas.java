@@ -16,16 +16,23 @@ public final class ExternalCas {
 
     private ExternalCas() {}
 
-    /// Returns the root certificate of a new swarm; empty if the swarm creates its own.
-    public static Optional<String> firstRoot(Cluster.ClusterSpec spec) {
+    /// Returns the root certificate of a new swarm's external CA; empty if the swarm signs certificates itself.
+    public static Optional<String> firstRoot(Cluster.ClusterSpec spec, SigningCa given) {
+        given.check(spec);
         List<ExternalCa> externals = spec.caConfig().externalCas();
         if (externals.isEmpty()) {
             return Optional.empty();
         }
         checkForm(externals);
         checkExpiry(Cluster.ClusterSpec.DEFAULT, spec);
-        String root = externals.getFirst().caCert();
-        if (root.isBlank() || !externals.stream().allMatch(external -> isSame(external.caCert(), root))) {
+        if (!given.key().isEmpty()) {
+            throw ApiRefusal.invalid(
+                    "a new swarm takes a signing CA key or an external CA, not both: create it with the key, then run docker swarm update --external-ca ...");
+        }
+        String root = given.certificate().isEmpty() ? externals.getFirst().caCert() : given.certificate();
+        Stream<String> named = externals.stream()
+                .map(external -> external.caCert().isEmpty() ? given.certificate() : external.caCert());
+        if (root.isBlank() || !named.allMatch(own -> isSame(own, root))) {
             throw ApiRefusal.invalid(
                     "a new swarm needs the root certificate of its external CA: give the same cacert=FILE in each --external-ca. Older docker clients do not send it; with these, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
         }

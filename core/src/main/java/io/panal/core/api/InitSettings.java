@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The settings of `swarm init`, which change the defaults or, with `--force-new-cluster`, the swarm's own.
 ///
-/// @param spec JSON of a part of the swarm's spec
+/// @param spec JSON of a part of the swarm's spec; never store one that [#namesAuthority], as it may contain a key
 /// @param availability of this node; empty for no change
 public record InitSettings(String spec, Optional<Node.Availability> availability) {
     public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
@@ -23,8 +23,25 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
     /// @throws Codec.Malformed if the result is no spec
     public Cluster.ClusterSpec appliedTo(Cluster.ClusterSpec base) {
         ObjectNode whole = (ObjectNode) Codec.JSON.tree(base);
-        overlay(whole, Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class));
+        overlay(whole, asked());
         return Codec.JSON.bind(whole, Cluster.ClusterSpec.class);
+    }
+
+    private ObjectNode asked() {
+        return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
+    }
+
+    public SigningCa signingCa() {
+        return SigningCa.of(asked());
+    }
+
+    /// Whether they say who signs certificates, which only a new swarm can be told in this way.
+    public boolean namesAuthority() {
+        return !signingCa().equals(new SigningCa("", ""))
+                || !appliedTo(Cluster.ClusterSpec.DEFAULT)
+                        .caConfig()
+                        .externalCas()
+                        .isEmpty();
     }
 
     /// Clients send a spec full of zeros if the user gave no options; only other values count.

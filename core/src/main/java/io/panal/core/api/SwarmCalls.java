@@ -29,10 +29,6 @@ final class SwarmCalls {
         Cluster cluster = cluster(ask);
         // Fields that the client omits stay the same.
         ObjectNode whole = (ObjectNode) ApiJson.cluster(cluster).path("Spec");
-        // The spec has no components for these two, so they are neither stored nor shown with it.
-        ObjectNode authority = FieldNames.caseless(tree.path("CAConfig"));
-        String certificate = authority.path("SigningCACert").asString("");
-        String key = authority.path("SigningCAKey").asString("");
         merge(whole, tree);
         Cluster.ClusterSpec spec = Bodies.bind(whole, Cluster.ClusterSpec.class);
         if (spec.caConfig()
@@ -49,7 +45,7 @@ final class SwarmCalls {
                             .formatted(unknown, String.join(", ", TaskExtensions.SUBJECTS)));
                 });
         ExternalCas.checkForm(spec.caConfig().externalCas());
-        Optional<Cluster.Rotation> rotation = rotation(ask, cluster, spec, certificate, key);
+        Optional<Cluster.Rotation> rotation = rotation(ask, cluster, spec, SigningCa.of(tree));
         Cluster.ClusterSpec settled = ExternalCas.settled(cluster, spec, rotation, ask.keys());
         Cluster.JoinTokens present = cluster.authority().joinTokens();
         var fresh = new Command.FreshKeys(
@@ -62,23 +58,16 @@ final class SwarmCalls {
     }
 
     private static Optional<Cluster.Rotation> rotation(
-            Ask ask, Cluster cluster, Cluster.ClusterSpec spec, String certificate, String key) {
-        if (certificate.isEmpty() && !key.isEmpty()) {
-            throw ApiRefusal.invalid("if a signing CA key is provided, the signing CA cert must also be provided");
-        }
-        if (key.isEmpty()
-                && !certificate.isEmpty()
-                && spec.caConfig().externalCas().isEmpty()) {
-            throw ExternalCas.noSigner();
-        }
+            Ask ask, Cluster cluster, Cluster.ClusterSpec spec, SigningCa given) {
+        given.check(spec);
         boolean isForced =
                 spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
-        return isForced || !certificate.isEmpty()
+        return isForced || !given.certificate().isEmpty()
                 ? Optional.of(ask.keys()
                         .rotation(
                                 cluster.authority(),
-                                certificate,
-                                key,
+                                given.certificate(),
+                                given.key(),
                                 cluster.spec().caConfig().externalCas()))
                 : Optional.empty();
     }

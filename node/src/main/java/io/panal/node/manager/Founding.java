@@ -3,11 +3,13 @@ package io.panal.node.manager;
 import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.GivenRoots;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.TlsFacts;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ExternalCas;
 import io.panal.core.api.InitSettings;
+import io.panal.core.api.SigningCa;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
@@ -20,12 +22,16 @@ import java.util.Optional;
 
 /// A new swarm with its keys, and the credentials of its first manager.
 public record Founding(Cluster cluster, Credentials credentials) {
-    /// @param own the swarm's authority, unless the request names an external one
-    public static Founding of(InitSettings settings, Cluster.Addressing addressing, NodeName first, Authority own)
+    /// @param fresh the swarm's authority, unless the request gives one or names an external one
+    public static Founding of(InitSettings settings, Cluster.Addressing addressing, NodeName first, Authority fresh)
             throws IOException {
         Cluster.ClusterSpec asked = settings.appliedTo(Cluster.ClusterSpec.DEFAULT);
         try {
-            Optional<X509Certificate> external = ExternalCas.firstRoot(asked).map(SwarmKeys::givenRoot);
+            SigningCa given = settings.signingCa();
+            Optional<X509Certificate> external =
+                    ExternalCas.firstRoot(asked, given).map(GivenRoots::certificate);
+            Authority own =
+                    GivenRoots.authority(given.certificate(), given.key()).orElse(fresh);
             X509Certificate root = external.orElse(own.certificate());
             String text = Pem.text(List.of(root));
             var cluster = new Cluster(

@@ -4,6 +4,7 @@ import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.GivenRoots;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
@@ -18,7 +19,6 @@ import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,9 +40,10 @@ public final class SwarmKeys implements KeyMaker {
     @Override
     public Cluster.Rotation rotation(
             Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
-        Optional<Authority> own =
-                certificate.isEmpty() ? Optional.of(Authority.create(Instant.now())) : given(certificate, key);
-        X509Certificate next = own.map(Authority::certificate).orElseGet(() -> givenRoot(certificate));
+        Optional<Authority> own = certificate.isEmpty()
+                ? Optional.of(Authority.create(Instant.now()))
+                : GivenRoots.authority(certificate, key);
+        X509Certificate next = own.map(Authority::certificate).orElseGet(() -> GivenRoots.certificate(certificate));
         String text = Pem.text(List.of(next));
         return new Cluster.Rotation(
                 text,
@@ -91,44 +92,6 @@ public final class SwarmKeys implements KeyMaker {
                             new NodeName("trial", NodeRole.WORKER, "trial"), certificates(authority.caCertificate()));
         } catch (IOException failed) {
             throw ApiRefusal.invalid("the swarm is unchanged, because " + failed.getMessage());
-        }
-    }
-
-    private static Optional<Authority> given(String certificate, String key) {
-        if (key.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            Authority given = Authority.read(certificate, key);
-            checkRoot(given.certificate());
-            return Optional.of(given);
-        } catch (IOException unreadable) {
-            throw ApiRefusal.invalid("the given CA certificate and key cannot be used: " + unreadable.getMessage());
-        }
-    }
-
-    /// Reads a root certificate that a user gives without its key.
-    public static X509Certificate givenRoot(String certificate) {
-        try {
-            List<X509Certificate> found = Pem.certificates(certificate);
-            if (found.size() != 1) {
-                throw ApiRefusal.invalid("give exactly one CA certificate, not " + found.size());
-            }
-            checkRoot(found.getFirst());
-            return found.getFirst();
-        } catch (IOException unreadable) {
-            throw ApiRefusal.invalid("the given CA certificate cannot be used: " + unreadable.getMessage());
-        }
-    }
-
-    private static void checkRoot(X509Certificate root) {
-        if (root.getBasicConstraints() < 0) {
-            throw ApiRefusal.invalid("the given certificate is not a CA certificate");
-        }
-        try {
-            root.checkValidity();
-        } catch (CertificateException _) {
-            throw ApiRefusal.invalid("the given CA certificate has expired or is not valid yet");
         }
     }
 

@@ -13,7 +13,6 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.member.Intent;
 import io.panal.core.member.Next.Step;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
@@ -95,14 +94,10 @@ public final class SwarmInitialization {
 
     /// Keeps all acknowledged changes that this node's log holds, or those of the log that it has put aside.
     private SwarmMembership.Work force(Swarm.Init order) throws IOException {
-        if (!order.settings()
-                .appliedTo(Cluster.ClusterSpec.DEFAULT)
-                .caConfig()
-                .externalCas()
-                .isEmpty()) {
+        if (order.settings().namesAuthority()) {
             throw new HttpRefusal(
                     400,
-                    "--force-new-cluster keeps the swarm's CA: leave out --external-ca, and run docker swarm update --external-ca afterwards");
+                    "--force-new-cluster keeps the swarm's CA: leave out --external-ca and the signing CA, and run docker swarm update --external-ca or docker swarm ca --rotate afterwards");
         }
         ActiveMembership node = membership.inside().orElseThrow();
         Optional<Halt> halt = node.manager().flatMap(ManagerRole::halt).filter(own -> own.cause() != Halt.Cause.OTHER);

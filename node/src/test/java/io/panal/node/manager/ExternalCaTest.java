@@ -200,6 +200,18 @@ class ExternalCaTest {
                 .hasMessageContaining("has no certificate yet");
     }
 
+    @Test
+    void theSigningCertificateOfANewSwarmMayNameTheExternalRoot() throws Exception {
+        ExternalCa open = serve(outside, Cfssl.PROFILES, "").signingFor("");
+        var given = Map.of("SigningCACert", outside.certificateText(), "ExternalCAs", List.of(open));
+        var settings =
+                new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty());
+
+        var founding = Managers.founding(settings, first.details, Authority.create(Instant.now()));
+
+        founding.credentials().certificate().verify(outside.certificate().getPublicKey());
+    }
+
     private Founding founding(ExternalCa external) throws IOException {
         String spec = Codec.JSON
                 .tree(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)))

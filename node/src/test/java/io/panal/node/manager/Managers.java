@@ -127,8 +127,12 @@ final class Managers implements AutoCloseable {
 
     /// Creates the first manager; it leads when this returns.
     Member initialize() throws Exception {
+        return initialize(InitSettings.NONE);
+    }
+
+    Member initialize(InitSettings settings) throws Exception {
         MembershipFile.Details details = details(cluster, Ids.fresh());
-        var founding = founding(InitSettings.NONE, details, authority);
+        var founding = founding(settings, details, authority);
         Member first = new Member(details, new Identity(founding.credentials()));
         ManagerRole manager = first.sit(new ManagerRole.Beginning.Bootstrap());
         await("the first leader", () -> leads(manager));

@@ -95,12 +95,6 @@ public final class MembershipCalls {
     private static InitSettings settings(ObjectNode body) throws HttpRefusal {
         ObjectNode asked = FieldNames.spelled(
                 body.path("Spec") instanceof ObjectNode spec ? spec : JsonBodies.object(), Cluster.ClusterSpec.class);
-        ObjectNode authority = FieldNames.caseless(asked.path("CAConfig"));
-        if (!(text(authority, "SigningCACert") + text(authority, "SigningCAKey")).isEmpty()) {
-            throw new HttpRefusal(
-                    400,
-                    "a new swarm takes no signing CA cert or key: create it, then run docker swarm ca --rotate --ca-cert FILE");
-        }
         if (body.path("AutoLockManagers").asBoolean(false)) {
             asked.putObject("EncryptionConfig").put("AutoLockManagers", true);
         }

@@ -1,0 +1,37 @@
+package io.panal.core.api;
+
+import io.panal.core.model.Cluster;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The root that a request gives to a swarm. The swarm's spec has no components for it, so it is neither stored nor
+/// shown with the spec.
+///
+/// @param certificate PEM; empty if the request gives none
+/// @param key PEM; empty if only an external CA has it
+public record SigningCa(String certificate, String key) {
+    /// @param spec as the client has sent it
+    static SigningCa of(JsonNode spec) {
+        ObjectNode authority = FieldNames.caseless(spec.path("CAConfig"));
+        return new SigningCa(
+                authority.path("SigningCACert").asString(""),
+                authority.path("SigningCAKey").asString(""));
+    }
+
+    /// @throws ApiRefusal if nobody could sign with it in a swarm with this spec
+    void check(Cluster.ClusterSpec spec) {
+        if (certificate.isEmpty() && !key.isEmpty()) {
+            throw ApiRefusal.invalid("if a signing CA key is provided, the signing CA cert must also be provided");
+        }
+        if (key.isEmpty()
+                && !certificate.isEmpty()
+                && spec.caConfig().externalCas().isEmpty()) {
+            throw ExternalCas.noSigner();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "SigningCa";
+    }
+}
