@@ -356,4 +356,67 @@ class ToolsTest {
                 .as("the digest of what a task runs does not replace it")
                 .isEqualTo(task);
     }
+
+    @Test
+    void aServicesLogShowsTheDetailsThatItsOptionsChoose() throws Exception {
+        host.shell("""
+                docker swarm init --advertise-addr 127.0.0.1
+                docker service create -d --name detailed -e asdf=test1 -e B1=2 -e hidden=3 --container-label team=a \\
+                  --container-label zone=b --log-driver json-file --log-opt env=asdf --log-opt env-regex=^B \\
+                  --log-opt labels=team --log-opt labels-regex=^zo --log-opt tag=web %s sh -c 'echo LogLine; httpd -f'
+                """.formatted(STAND_IN));
+
+        await(
+                () -> host.shell("docker service logs --details detailed"),
+                "| B1=2,asdf=test1,tag=web,team=a,zone=b LogLine");
+        assertThat(host.shell("docker service logs --raw --details detailed"))
+                .startsWith("B1=2,asdf=test1,com.docker.swarm.node.id=");
+    }
+
+    /// Sends the request of Ansible's `docker_swarm` with `signing_ca_cert` and `signing_ca_key`.
+    ///
+    /// @param certificate name of a file, or empty
+    /// @param key name of a file, or empty
+    private static ToolClient.Answer initWith(String certificate, String key, boolean isForced) {
+        ObjectNode init = object("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0:2377'}");
+        init.put("ForceNewCluster", isForced)
+                .withObject("/Spec/CAConfig")
+                .put("SigningCACert", host.shell("cat /dev/null " + certificate))
+                .put("SigningCAKey", host.shell("cat /dev/null " + key));
+        return host.post("/swarm/init", init);
+    }
+
+    @Test
+    void ansibleCreatesASwarmWithItsOwnAuthority() {
+        host.shell("""
+                root() { name=$1; shift; openssl req -x509 -nodes -subj /CN=own -keyout $name.key -out $name.pem "$@" 2>&1; }
+                curve='-newkey ec -pkeyopt ec_paramgen_curve:P-256'
+                root own $curve; root other $curve; root weak -newkey rsa:1024
+                root leaf $curve -addext basicConstraints=critical,CA:FALSE
+                """);
+        for (String row : List.of(
+                "own.pem,other.key,does not belong",
+                "own.pem,,needs its key",
+                ",own.key,must also be provided",
+                "own.key,own.pem,cannot be used",
+                "weak.pem,weak.key,weak",
+                "leaf.pem,leaf.key,not a CA")) {
+            String[] parts = row.split(",", -1);
+            ToolClient.Answer refused = initWith(parts[0], parts[1], false);
+            assertThat(refused.status()).as(row).isEqualTo(400);
+            assertThat(refused.body()).contains(parts[2]);
+            assertThat(host.get("/info").json().at("/Swarm/LocalNodeState").asString())
+                    .isEqualTo("inactive");
+        }
+
+        initWith("own.pem", "own.key", false).json();
+
+        assertThat(host.get("/swarm").json().at("/TLSInfo/TrustRoot").asString().strip())
+                .isEqualTo(host.shell("cat own.pem").strip());
+        assertThat(host.shell(
+                        "openssl s_client -connect 127.0.0.1:2377 </dev/null 2>&1 | openssl verify -CAfile own.pem"))
+                .contains("OK");
+        assertThat(host.get("/swarm").body() + host.get("/info").body()).doesNotContain("PRIVATE", "SigningCAKey");
+        assertThat(initWith("other.pem", "other.key", true).body()).contains("keeps the swarm's CA");
+    }
 }

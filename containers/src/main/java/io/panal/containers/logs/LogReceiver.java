@@ -12,6 +12,11 @@ public interface LogReceiver {
     /// @throws IOException to stop reading
     void line(LogStream stream, Instant time, ByteBuffer text) throws IOException;
 
+    /// The attributes of all following lines, if the log has any and its reader does not know them.
+    ///
+    /// @param details as from [io.panal.containers.plan.LogPlan#details]
+    default void attributes(String details) throws IOException {}
+
     /// The next line may take a while: a receiver that collects lines passes them on now.
     default void pause() throws IOException {}
 }

@@ -1,8 +1,11 @@
 package io.panal.containers.plan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.panal.containers.forwarding.LogSource;
+import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,11 +38,35 @@ public record LogPlan(
         return new LogPlan(true, 0, 1);
     }
 
-    /// The attributes as `docker logs --details` shows them: `name=value,...`, with URL-encoded values.
+    /// The attributes as `docker logs --details` shows them: `name=value,...`, URL-encoded.
     public String details() {
-        return new TreeMap<>(attributes.orElse(Map.of()))
+        return details(attributes.orElse(Map.of()));
+    }
+
+    /// Adds attributes to a result of [#details], which may come from another node.
+    ///
+    /// @param added replace attributes of the same names
+    /// @throws IOException if the text is no such result
+    public static String details(String details, Map<String, String> added) throws IOException {
+        Map<String, String> all = new TreeMap<>();
+        try {
+            for (String pair : details.isEmpty() ? new String[0] : details.split(",", -1)) {
+                String[] parts = pair.split("=", 2);
+                all.put(URLDecoder.decode(parts[0], UTF_8), parts.length < 2 ? "" : URLDecoder.decode(parts[1], UTF_8));
+            }
+        } catch (IllegalArgumentException malformed) {
+            throw new IOException("the attributes of a log are malformed", malformed);
+        }
+        all.putAll(added);
+        return details(all);
+    }
+
+    /// Returns attributes in the form of [#details()].
+    public static String details(Map<String, String> attributes) {
+        return new TreeMap<>(attributes)
                 .entrySet().stream()
-                        .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
+                        .map(each -> URLEncoder.encode(each.getKey(), UTF_8) + "="
+                                + URLEncoder.encode(each.getValue(), UTF_8))
                         .collect(Collectors.joining(","));
     }
 }

@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ import java.util.Optional;
 ///
 /// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is one line, as 0.1.0
 /// sends and expects it, or a pack: the byte 2, and then lines, each after its length (4).
+/// Whoever takes packs first gets the byte 3 and the log's attributes, if it has any.
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
@@ -32,6 +34,7 @@ public final class SwarmLogs implements TaskLogs {
     /// Longer lines are stored in parts of 16 KiB. Each task's reader holds a line while the client is slow.
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final byte PACK = 2;
+    private static final byte ATTRIBUTES = 3;
     private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
     private static final String NO_LINE = "the node sent something that is no line of a log";
     /// The last second of the year 9999.
@@ -82,11 +85,17 @@ public final class SwarmLogs implements TaskLogs {
             container = containers.find(wanted.container());
         }
         if (container.isPresent()) {
+            receiver.attributes(container.get().plan().host().log().details());
             containers.logs(wanted.container(), wanted.query(), receiver);
         }
     }
 
     static void unpack(ByteBuffer message, LogReceiver receiver) throws IOException {
+        if (message.hasRemaining() && message.get(0) == ATTRIBUTES && message.remaining() <= LINE_BYTES_MAX) {
+            receiver.attributes(
+                    StandardCharsets.UTF_8.decode(message.position(1)).toString());
+            return;
+        }
         if (!message.hasRemaining() || message.get(0) != PACK) {
             pass(message, receiver);
             return;
@@ -179,6 +188,14 @@ public final class SwarmLogs implements TaskLogs {
                 pack.write(PACK);
             }
             pack.writeBytes(counted);
+        }
+
+        /// Attributes that are longer than any line may be are left out, so that the lines still arrive.
+        @Override
+        public void attributes(String details) throws IOException {
+            if (packs && !details.isEmpty() && details.length() < LINE_BYTES_MAX) {
+                send(((char) ATTRIBUTES + details).getBytes(StandardCharsets.UTF_8));
+            }
         }
 
         @Override

@@ -8,11 +8,15 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogStream;
 import io.panal.core.codec.Codec;
+import io.panal.node.engine.formats.LogFrames;
+import io.panal.node.engine.formats.LogOptions;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +61,27 @@ class SwarmLogsTest {
         }
         assertThat(read).isEqualTo(written);
         assertThat(link.messages()).hasSize(messages);
+    }
+
+    /// A manager of 0.1.0 would take them for a line.
+    @ParameterizedTest(name = "packs: {0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | asdf=a+b,task=true,zone=1 line
+            false | task=true line
+            """)
+    void attributesReachAManagerThatKnowsThemButNeverReplaceItsOwn(boolean packs, String shown) throws Exception {
+        var link = new Sent(new ArrayList<>());
+        var sender = new SwarmLogs.Sender(link, packs);
+        sender.attributes("asdf=a b,task=forged,zone=1");
+        sender.line(LogStream.STDOUT, Instant.EPOCH, UTF_8.encode("line"));
+        sender.pause();
+
+        var out = new ByteArrayOutputStream();
+        var lines = new LogFrames(out, true).lines(new LogOptions(LogQuery.all(), false, true), Map.of("task", "true"));
+        for (byte[] message : link.messages()) {
+            SwarmLogs.unpack(ByteBuffer.wrap(message), lines);
+        }
+        assertThat(out.toString(UTF_8)).isEqualTo(shown);
     }
 
     /// The request of 0.1.0.

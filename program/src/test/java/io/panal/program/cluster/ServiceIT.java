@@ -102,6 +102,9 @@ class ServiceIT {
                         NAME,
                         "--mode",
                         "global",
+                        "--env=asdf=test1",
+                        "--log-driver=json-file",
+                        "--log-opt=env=asdf",
                         cluster.image("busybox"),
                         "sh",
                         "-c",
@@ -115,6 +118,9 @@ class ServiceIT {
                 assertThat(logs.out()).contains("@" + machine + " ");
             }
         });
+        assertThat(cluster.docker("service", "logs", "--details", NAME).must().lines())
+                .hasSize(5)
+                .allMatch(line -> line.contains("| asdf=test1 out of "));
     }
 
     @Test

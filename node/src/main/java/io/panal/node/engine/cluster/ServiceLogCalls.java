@@ -1,6 +1,7 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.LogPlan;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Standing;
 import io.panal.core.model.Id;
@@ -149,8 +150,10 @@ public final class ServiceLogCalls {
     ///
     /// @param missing receives the reason, by the task's node
     private void read(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
-        String attributes = "com.docker.swarm.node.id=%s,com.docker.swarm.service.id=%s,com.docker.swarm.task.id=%s"
-                .formatted(task.nodeId().orElseThrow(), task.serviceId(), task.id());
+        Map<String, String> attributes = Map.of(
+                "com.docker.swarm.node.id", task.nodeId().orElseThrow().value(),
+                "com.docker.swarm.service.id", task.serviceId().value(),
+                "com.docker.swarm.task.id", task.id().value());
         try {
             logs.read(task, options.query(), frames.lines(options, attributes));
             frames.flush();
@@ -161,7 +164,8 @@ public final class ServiceLogCalls {
             String node = String.valueOf(task.nodeId().orElseThrow());
             String why = "node %s is not available".formatted(node);
             if (missing.put(node, why) == null && options.query().follow()) {
-                send(frames, options.shown(Instant.now(), attributes, StandardCharsets.UTF_8.encode(why + "\n")));
+                var line = StandardCharsets.UTF_8.encode(why + "\n");
+                send(frames, options.shown(Instant.now(), LogPlan.details(attributes), line));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

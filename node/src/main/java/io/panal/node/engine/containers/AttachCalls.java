@@ -132,7 +132,7 @@ public final class AttachCalls {
             call.exchange().outlastInput();
         }
         boolean terminal = container.plan().process().terminal();
-        String attributes = container.plan().host().log().details();
+        var attributes = container.plan().host().log().attributes().orElse(Map.of());
         try (OutputStream out = call.exchange().stream(
                 200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);

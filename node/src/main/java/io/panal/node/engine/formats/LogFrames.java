@@ -2,6 +2,7 @@ package io.panal.node.engine.formats;
 
 import io.panal.containers.logs.LogReceiver;
 import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.LogPlan;
 import io.panal.http.ClientGoneException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 
 /// Writes output for Docker's clients: with a header of eight bytes before each piece, or unchanged for a terminal.
 ///
@@ -96,9 +98,16 @@ public final class LogFrames {
 
     /// Writes the lines of a log, and sends them whenever it pauses.
     ///
-    /// @param attributes see [LogOptions#shown]
-    public LogReceiver lines(LogOptions options, String attributes) {
+    /// @param context attributes of each line, in addition to those of the log
+    public LogReceiver lines(LogOptions options, Map<String, String> context) {
         return new LogReceiver() {
+            private String attributes = LogPlan.details(context);
+
+            @Override
+            public void attributes(String details) throws IOException {
+                attributes = LogPlan.details(details, context);
+            }
+
             @Override
             public void line(LogStream stream, Instant time, ByteBuffer text) throws IOException {
                 write(stream, options.shown(time, attributes, text));
