@@ -26,12 +26,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +140,24 @@ class ClusterCallsTest {
         String body = "{\"name\": \"low\", \"tasktemplate\": {\"containerspec\": {\"image\": \"nginx\"}}}";
         assertThat(post(leader, "/services/create", body)).isEqualTo(201);
         assertThat(names).containsExactly("low");
+    }
+
+    /// Otherwise a user could guess a secret's value, and the log would show only successes.
+    @Test
+    void theAuditLogRecordsAFailedUpdateOfASecretAsFailed() throws Exception {
+        var leader = new ToldLeader(false, new Answer.Done("id", 1, List.of())) {
+            @Override
+            public Optional<View> copy() {
+                return Optional.of(View.EMPTY);
+            }
+        };
+
+        assertThat(post(leader, "/secrets/key/update?version=1", "{\"Name\": \"key\", \"Data\": \"Z3Vlc3M=\"}"))
+                .isEqualTo(404);
+
+        assertThat(Files.readAllLines(directory.resolve("refused.log")).getLast())
+                .contains("\"secret.update\"", "\"failed\"")
+                .doesNotContain("\"ok\"");
     }
 
     private int post(Swarm swarm, String target, String body) throws IOException, InterruptedException {
