@@ -1,17 +1,23 @@
 package io.panal.builder.buildkit;
 
 import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildPlatform;
 import io.panal.buildkit.control.Exporter;
 import io.panal.containers.images.ArchiveSave;
+import io.panal.containers.images.ImageForm;
+import io.panal.containers.images.ImageForm.Place;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.FileArchive;
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.text.Booleans;
 import io.panal.images.archive.TarWriter;
 import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Platform;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,24 +26,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Exports a finished image: `docker build --tag`, `--push` and `--output`.
 final class Exports {
     /// Options that are read in this class, or that need no effect here. Compose adds `load`.
     private static final Pattern KNOWN = Pattern.compile(
             "name|push|context|dest|load|store|unpack|tar|platform-split|prefer-image-digest|dangling-name-prefix"
-                    + "|name-canonical|oci-mediatypes|oci-artifact|attestation-inline|buildinfo.*|compression");
+                    + "|name-canonical|oci-artifact|attestation-inline|buildinfo.*");
     /// Options, with their values, that change Docker's images. Source: BuildKit's `exporter/containerimage`.
     private static final Pattern REFUSED = Pattern.compile(
-            "(?s)(push-by-digest|registry\\.insecure|force-compression|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
-                    + "|compression=(?!gzip$).*|(compression-level|annotation[-.\\[].*)=.*|tar=false");
+            "(?s)(push-by-digest|registry\\.insecure|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
+                    + "|tar=false");
 
     private final Containers containers;
     private final LocalImages images;
@@ -57,6 +67,9 @@ final class Exports {
             if (!isImage && !Set.of("local", "tar").contains(type)) {
                 throw new BuildException("exporter \"%s\" could not be found".formatted(type));
             }
+            if (isImage) {
+                requireForm(exporter);
+            }
             for (Map.Entry<String, String> option : new TreeMap<>(exporter.getAttrsMap()).entrySet()) {
                 String text = "the option %s of the output %s".formatted(option, type);
                 if (option.getKey().equals("source-date-epoch")) {
@@ -66,11 +79,24 @@ final class Exports {
                     throw RealBuildkit.needed(text);
                 }
                 if (!KNOWN.matcher(option.getKey()).matches()
+                        && !(isImage && OutputForms.reads(option.getKey()))
                         && !option.getValue().equals("false")) {
                     progress.warn(text + " is ignored");
                 }
             }
         }
+    }
+
+    private static void requireForm(Exporter exporter) throws BuildException {
+        ImageForm form = OutputForms.of(exporter.getAttrsMap());
+        if (isArchive(exporter) && (form.annotates(Place.INDEX) || form.annotates(Place.INDEX_DESCRIPTOR))) {
+            throw new BuildException(
+                    "index annotations not supported for single platform export: an archive has no index of its own; annotate the manifest, or push the image");
+        }
+    }
+
+    private static boolean isArchive(Exporter exporter) {
+        return Set.of("docker", "oci").contains(exporter.getType());
     }
 
     /// @return facts about the image for the client
@@ -79,41 +105,109 @@ final class Exports {
         Map<String, String> told = new TreeMap<>();
         for (int i = 0; i < exporters.size(); i++) {
             Exporter exporter = exporters.get(i);
-            List<Reference> names = names(exporter.getAttrsOrDefault("name", ""));
-            int output = i;
-            Optional<Descriptor> pushed = Optional.empty();
-            switch (exporter.getType()) {
-                case "moby", "image" -> {
-                    keep(progress, image, names);
-                    // Runs last, because clients that push by themselves expect the complete image in the store.
-                    if (Booleans.isTrue(exporter.getAttrsOrDefault("push", ""))) {
-                        pushed = Optional.of(push(progress, session, image, names));
-                    }
-                }
-                case "docker", "oci" -> {
-                    if (Frontend.isMultiPlatform(image)) {
-                        throw RealBuildkit.needed("an archive of an image for several platforms");
-                    }
-                    var wanted = List.of(new ArchiveSave.Wanted(image, names));
-                    boolean _ = progress.show("exporting to %s image format".formatted(exporter.getType()), _ -> {
-                        session.send(output, out -> ArchiveSave.save(images.store(), wanted, out));
-                        return true;
-                    });
-                }
-                default ->
-                    files(
-                            progress,
-                            session,
-                            parts(image, exporter),
-                            exporter.getType().equals("local"),
-                            output);
-            }
-            if (!Set.of("local", "tar").contains(exporter.getType())) {
-                told.putAll(facts(image, pushed));
+            if (Set.of("local", "tar").contains(exporter.getType())) {
+                files(
+                        progress,
+                        session,
+                        parts(image, exporter),
+                        exporter.getType().equals("local"),
+                        i);
+            } else {
+                told.putAll(image(
+                        progress, session, image, new Output(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
                 told.put("image.name", exporter.getAttrsOrDefault("name", ""));
             }
         }
         return told;
+    }
+
+    /// An output that is an image.
+    ///
+    /// @param number its place among all outputs, by which the client knows it
+    private record Output(int number, Exporter exporter, ImageForm form) {
+        /// An image for one platform gets an index only to carry annotations. In Docker it has one for its
+        /// provenance.
+        boolean needsIndex() {
+            return !isArchive(exporter) && form.annotations().stream().anyMatch(each -> each.place() != Place.MANIFEST);
+        }
+    }
+
+    /// An image in the usual form is compressed only if it is pushed.
+    private Map<String, String> image(BuildProgress progress, BuildSession session, StoredImage built, Output output)
+            throws IOException, InterruptedException {
+        boolean isMulti = Frontend.isMultiPlatform(built);
+        if (isMulti && isArchive(output.exporter())) {
+            throw RealBuildkit.needed("an archive of an image for several platforms");
+        }
+        if (!isMulti && output.form().equals(ImageForm.USUAL)) {
+            return publish(progress, session, built, output);
+        }
+        Map<Platform, StoredImage> members = new LinkedHashMap<>();
+        for (StoredImage each : isMulti ? images.store().members(built) : List.of(built)) {
+            members.put(platform(each), each);
+        }
+        requirePlatforms(output.form(), members.keySet(), progress);
+        String name = ImageStore.BUILD_RESULT + UUID.randomUUID();
+        StoredImage formed = progress.show(
+                "exporting layers",
+                _ -> output.form().store(images.store(), members, isMulti || output.needsIndex(), name));
+        try {
+            return publish(progress, session, formed, output);
+        } finally {
+            // A prune may have removed it.
+            if (images.store().has(name)) {
+                images.store().remove(name);
+            }
+        }
+    }
+
+    private Platform platform(StoredImage image) throws IOException {
+        return BuildPlatform.usual(images.store().platform(image));
+    }
+
+    /// Docker ignores an annotation for another platform if it builds only one.
+    private static void requirePlatforms(ImageForm form, Set<Platform> built, BuildProgress progress)
+            throws BuildException {
+        for (ImageForm.Annotation annotation : form.annotations()) {
+            Optional<Platform> missing = annotation.platform().filter(own -> !built.contains(own));
+            if (missing.isPresent() && built.size() > 1) {
+                throw new BuildException("invalid annotation: no platform %s found in source: add it to --platform"
+                        .formatted(missing.get()));
+            }
+            missing.ifPresent(platform -> progress.warn(
+                    "the annotation %s is ignored: the image is not for %s".formatted(annotation.name(), platform)));
+        }
+    }
+
+    private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, Output output)
+            throws IOException, InterruptedException {
+        Exporter exporter = output.exporter();
+        List<Reference> names = names(exporter.getAttrsOrDefault("name", ""));
+        Optional<Descriptor> pushed = Optional.empty();
+        Map<String, String> annotations = isArchive(exporter)
+                ? output.form().annotations(Place.MANIFEST_DESCRIPTOR, Optional.of(platform(image)))
+                : output.form().annotations(Place.INDEX_DESCRIPTOR, Optional.empty());
+        boolean isUsual = output.form().equals(ImageForm.USUAL);
+        if (isArchive(exporter)) {
+            var wanted = new ArchiveSave.Wanted(image, names);
+            boolean _ = progress.show("exporting to %s image format".formatted(exporter.getType()), _ -> {
+                session.send(output.number(), out -> {
+                    if (isUsual) {
+                        ArchiveSave.save(images.store(), List.of(wanted), out);
+                    } else {
+                        ArchiveSave.saveFormed(images.store(), wanted, annotations, out);
+                    }
+                });
+                return true;
+            });
+        } else {
+            keep(progress, image, names);
+            // Runs last, because clients that push by themselves expect the complete image in the store.
+            if (Booleans.isTrue(exporter.getAttrsOrDefault("push", ""))) {
+                pushed = Optional.of(push(progress, session, new Push(image, names, isUsual)));
+            }
+        }
+        return facts(image, pushed, annotations);
     }
 
     private static List<Reference> names(String text) throws IOException {
@@ -140,27 +234,26 @@ final class Exports {
         });
     }
 
+    /// @param isUsual whether layers without a compression get the usual one
+    private record Push(StoredImage image, List<Reference> names, boolean isUsual) {}
+
     /// @return the image's descriptor in the registry
-    private Descriptor push(BuildProgress progress, BuildSession session, StoredImage image, List<Reference> names)
+    private Descriptor push(BuildProgress progress, BuildSession session, Push push)
             throws IOException, InterruptedException {
-        if (names.isEmpty()) {
+        if (push.names().isEmpty()) {
             throw new BuildException("tag is needed when pushing to registry");
         }
-        Descriptor pushed = images.descriptor(image);
-        for (Reference name : names) {
-            pushed = progress.show(
-                    "pushing " + name,
-                    task -> images.push(
-                            name,
-                            image,
-                            session.credentials(name),
-                            line -> line.id()
-                                    .ifPresent(layer -> line.amount()
-                                            .ifPresent(amount -> task.reached(
-                                                    layer,
-                                                    amount.current(),
-                                                    amount.total(),
-                                                    amount.current() >= amount.total())))));
+        Descriptor pushed = images.descriptor(push.image());
+        for (Reference name : push.names()) {
+            pushed = progress.show("pushing " + name, task -> {
+                Consumer<PullProgress> shown = line -> line.id()
+                        .ifPresent(layer -> line.amount()
+                                .ifPresent(amount -> task.reached(
+                                        layer, amount.current(), amount.total(), amount.current() >= amount.total())));
+                return push.isUsual()
+                        ? images.push(name, push.image(), session.credentials(name), shown)
+                        : images.pushUnchanged(name, push.image(), session.credentials(name), shown);
+            });
         }
         return pushed;
     }
@@ -215,14 +308,17 @@ final class Exports {
     /// `docker inspect`.
     ///
     /// @param pushed the image's descriptor in a registry
-    private Map<String, String> facts(StoredImage image, Optional<Descriptor> pushed) throws IOException {
+    /// @param annotations of the descriptor
+    private Map<String, String> facts(StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations)
+            throws IOException {
         Descriptor descriptor = pushed.isPresent() ? pushed.get() : images.descriptor(image);
-        String json = JsonMapper.shared()
+        ObjectNode json = JsonMapper.shared()
                 .createObjectNode()
                 .put("mediaType", descriptor.mediaType())
                 .put("digest", descriptor.digest().toString())
-                .put("size", descriptor.size())
-                .toString();
+                .put("size", descriptor.size());
+        annotations.forEach(
+                (name, value) -> json.withObjectProperty("annotations").put(name, value));
         return Map.of(
                 "containerimage.config.digest",
                 image.configuration().id(),
@@ -230,6 +326,6 @@ final class Exports {
                 pushed.map(own -> own.digest().toString())
                         .orElse(image.configuration().id()),
                 "containerimage.descriptor",
-                Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)));
+                Base64.getEncoder().encodeToString(json.toString().getBytes(StandardCharsets.UTF_8)));
     }
 }

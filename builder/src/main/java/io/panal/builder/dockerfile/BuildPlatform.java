@@ -53,6 +53,11 @@ public final class BuildPlatform {
         return Optional.of(whole);
     }
 
+    /// The usual form of an image's platform.
+    public static Platform usual(Platform platform) {
+        return usual(platform.os(), platform.architecture(), platform.variant());
+    }
+
     private static Platform usual(String os, String architecture, String variant) {
         String named = variant.matches("[0-9]") ? "v" + variant : variant;
         return switch (architecture) {

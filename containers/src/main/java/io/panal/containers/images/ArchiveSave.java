@@ -2,6 +2,7 @@ package io.panal.containers.images;
 
 import io.panal.containers.store.Compression;
 import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageManifest;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.archive.TarEntry;
@@ -18,9 +19,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.GZIPInputStream;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -63,22 +66,30 @@ public final class ArchiveSave {
         save.finish();
     }
 
+    /// As [#save], for an image without an index whose manifest and layers must stay as they are stored.
+    ///
+    /// @param annotations of the reference to its manifest
+    public static void saveFormed(ImageStore store, Wanted wanted, Map<String, String> annotations, OutputStream out)
+            throws IOException {
+        ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
+        save.folder("blobs");
+        save.folder("blobs/sha256");
+        save.storedBlobs(wanted.image());
+        save.name(wanted, store.manifest(wanted.image()), store.layers(wanted.image()));
+        for (JsonNode descriptor : save.manifests) {
+            annotations.forEach((name, value) ->
+                    ((ObjectNode) descriptor).withObjectProperty("annotations").put(name, value));
+        }
+        save.finish();
+    }
+
     /// Writes one image as it is stored, so that it keeps its digest when it is loaded.
     ///
     /// @param mediaType of its manifest or index
     public static void saveUnchanged(ImageStore store, StoredImage image, String mediaType, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
-        Set<String> blobs = new TreeSet<>(List.of(
-                image.digest(),
-                store.manifest(image).digest(),
-                image.configuration().id()));
-        store.layers(image).forEach(layer -> blobs.add(layer.digest()));
-        for (String digest : blobs) {
-            try (InputStream in = store.open(digest, 0)) {
-                save.file(path(digest), store.size(digest).orElseThrow(), in);
-            }
-        }
+        save.storedBlobs(image);
         describe(
                 save.manifests.addObject(),
                 mediaType,
@@ -86,6 +97,19 @@ public final class ArchiveSave {
                 store.size(image.digest()).orElseThrow());
         save.index();
         save.tar.finish();
+    }
+
+    private void storedBlobs(StoredImage image) throws IOException {
+        Set<String> blobs = new TreeSet<>(List.of(
+                image.digest(),
+                store.manifest(image).digest(),
+                image.configuration().id()));
+        store.layers(image).forEach(layer -> blobs.add(layer.digest()));
+        for (String digest : blobs) {
+            try (InputStream in = store.open(digest, 0)) {
+                file(path(digest), store.size(digest).orElseThrow(), in);
+            }
+        }
     }
 
     private void folder(String name) throws IOException {
@@ -115,12 +139,17 @@ public final class ArchiveSave {
         byte[] manifest = manifest(image.configuration().id(), configuration.length, layers);
         String digest = Digest.of(manifest).toString();
         blob(digest, manifest, Instant.EPOCH);
+        name(wanted, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
+    }
+
+    /// Adds the image to the archive's lists.
+    private void name(Wanted wanted, ImageManifest manifest, List<ImageLayer> layers) {
         if (wanted.tags().isEmpty()) {
-            describe(manifests.addObject(), MediaType.OCI_MANIFEST, digest, manifest.length);
+            describe(manifests.addObject(), manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
         }
         for (Reference tag : wanted.tags()) {
             ObjectNode one = manifests.addObject();
-            describe(one, MediaType.OCI_MANIFEST, digest, manifest.length);
+            describe(one, manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
             String name = tag.tag().orElse("latest");
             one.putObject("annotations")
                     .put("io.containerd.image.name", tag.toString())

@@ -2,7 +2,6 @@ package io.panal.containers.images;
 
 import static java.lang.System.Logger.Level.INFO;
 
-import io.panal.containers.store.Compression;
 import io.panal.containers.store.ImageImport;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
@@ -122,7 +121,21 @@ public final class LocalImages {
     public Descriptor push(
             Reference name, StoredImage image, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
-        StoredImage packed = packed(name, image);
+        return pushUnchanged(name, isFinal(name, image) ? image : packed(name, image), credentials, progress);
+    }
+
+    /// Whether compressing the layers would lose something: annotations, other platforms, or a digest that the
+    /// registry already has. buildx pushes an image once more after the builder has pushed it.
+    private boolean isFinal(Reference name, StoredImage image) throws IOException {
+        return image.names().contains(name.name() + "@" + image.digest())
+                || Codec.JSON.parse(store.readAll(image.digest())).has("annotations")
+                || store.members(image).size() > 1;
+    }
+
+    /// Pushes an image that has the form in which it shall be published.
+    public Descriptor pushUnchanged(
+            Reference name, StoredImage packed, RegistryCredentials credentials, Consumer<PullProgress> progress)
+            throws IOException {
         Descriptor pushed = pusher.push(new Pusher.Order(name, descriptor(packed), credentials), progress);
         // If the registry has the same manifest, the image also gets the registry's digest as a name.
         if (pushed.digest().toString().equals(packed.digest())) {
@@ -135,7 +148,7 @@ public final class LocalImages {
     /// to the digest in the registry. The former image stays available by its digest.
     private StoredImage packed(Reference name, StoredImage image) throws IOException {
         try (ImageImport making = store.begin()) {
-            List<ImageLayer> packed = packed(making, image);
+            List<ImageLayer> packed = LayerPacking.USUAL.layers(store, making, image);
             if (packed.equals(store.layers(image))) {
                 return image;
             }
@@ -146,27 +159,16 @@ public final class LocalImages {
         }
     }
 
-    private List<ImageLayer> packed(ImageImport making, StoredImage image) throws IOException {
-        List<ImageLayer> packed = new ArrayList<>();
-        for (ImageLayer layer : store.layers(image)) {
-            packed.add(
-                    store.compression(layer.digest()) == Compression.NONE
-                            ? making.compressed(store.open(layer.digest(), 0), layer.unpacked())
-                            : layer);
-        }
-        return packed;
-    }
-
-    /// Joins the images of several platforms under one name, in the form that registries expect.
+    /// Joins the images of several platforms under one name. An [ImageForm] compresses their layers.
     ///
     /// @param images the first is the one that runs here
     public StoredImage joined(List<StoredImage> images, String name) throws IOException {
         try (ImageImport making = store.begin()) {
             List<StoredImage> members = new ArrayList<>();
             for (StoredImage image : images) {
-                members.add(making.compose(packed(making, image), store.source(image), List.of()));
+                members.add(making.compose(store.layers(image), store.source(image), List.of()));
             }
-            return making.index(members, List.of(name));
+            return making.index(members, List.of(name), _ -> {});
         }
     }
 

@@ -20,7 +20,6 @@ import io.panal.images.manifest.MediaType;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -32,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.GZIPOutputStream;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -213,24 +212,6 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    /// Compresses a layer and adds it.
-    ///
-    /// @param archive the uncompressed layer; is closed
-    /// @param unpacked digest of `archive`
-    public ImageLayer compressed(InputStream archive, String unpacked) throws IOException {
-        try (archive) {
-            var packed = layer(out -> {
-                var gzip = new GZIPOutputStream(out, PIECE_BYTES);
-                archive.transferTo(gzip);
-                gzip.finish();
-            });
-            return new ImageLayer(Compression.GZIP.mediaType(), packed.digest(), unpacked, packed.sizeBytes());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a layer was compressed");
-        }
-    }
-
     /// Uses a stopped container's files as those of a new layer, instead of writing them again. The container has
     /// no files afterwards.
     ///
@@ -297,6 +278,12 @@ public final class ImageImport implements AutoCloseable {
     /// @param layers lowest first
     /// @param config stored unchanged, because its digest is the image's id
     public StoredImage compose(List<ImageLayer> layers, byte[] config, List<String> names) throws ContainersException {
+        return compose(layers, config, names, _ -> {});
+    }
+
+    /// @param finish changes the manifest before it is written
+    public StoredImage compose(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> finish)
+            throws ContainersException {
         var manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);
         manifest.put("mediaType", OCI_MANIFEST);
@@ -308,16 +295,20 @@ public final class ImageImport implements AutoCloseable {
                     .put("digest", layer.digest())
                     .put("size", layer.sizeBytes());
         }
+        finish.accept(manifest);
         var bytes = JsonMapper.shared().writeValueAsBytes(manifest);
         write(ImageDocuments.digest(config), config);
         write(ImageDocuments.digest(bytes), bytes);
-        return complete(names, ImageDocuments.digest(bytes), OCI_MANIFEST, ImageDocuments.digest(bytes));
+        return complete(
+                names, ImageDocuments.digest(bytes), ImageDocuments.mediaType(bytes), ImageDocuments.digest(bytes));
     }
 
     /// Creates an index that keeps all its images. The store shows it as the first of them.
     ///
     /// @param images each for another platform
-    public StoredImage index(List<StoredImage> images, List<String> names) throws ContainersException {
+    /// @param finish changes the index before it is written
+    public StoredImage index(List<StoredImage> images, List<String> names, Consumer<ObjectNode> finish)
+            throws ContainersException {
         var index =
                 JsonMapper.shared().createObjectNode().put("schemaVersion", 2).put("mediaType", MediaType.OCI_INDEX);
         var list = index.putArray("manifests");
@@ -330,6 +321,7 @@ public final class ImageImport implements AutoCloseable {
                             .put("size", manifest.sizeBytes())
                             .putObject("platform"));
         }
+        finish.accept(index);
         var bytes = JsonMapper.shared().writeValueAsBytes(index);
         var digest = ImageDocuments.digest(bytes);
         write(digest, bytes);
@@ -337,7 +329,7 @@ public final class ImageImport implements AutoCloseable {
         return complete(
                 names,
                 digest,
-                MediaType.OCI_INDEX,
+                ImageDocuments.mediaType(bytes),
                 store.manifest(images.getFirst()).digest());
     }
 

@@ -1,5 +1,6 @@
 package io.panal.containers.store;
 
+import io.panal.images.manifest.MediaType;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -8,6 +9,13 @@ import java.util.stream.Stream;
 /// @param digest of its blob
 /// @param unpacked digest of the uncompressed archive; equal to `digest` if the blob is not compressed
 public record ImageLayer(String mediaType, String digest, String unpacked, long sizeBytes) {
+    private static final String DOCKER = "application/vnd.docker.image.rootfs.diff.tar";
+
+    /// Docker's name for one of OCI's media types of layers.
+    public static String dockerType(String oci) {
+        return oci.replace(MediaType.OCI_LAYER + "+", DOCKER + ".").replace(MediaType.OCI_LAYER, DOCKER);
+    }
+
     /// Adds a layer on top of others.
     public static List<ImageLayer> appended(List<ImageLayer> layers, ImageLayer top) {
         return Stream.concat(layers.stream(), Stream.of(top)).toList();
@@ -16,9 +24,7 @@ public record ImageLayer(String mediaType, String digest, String unpacked, long 
     /// The same layer with OCI's media type, for images that are created here, whose manifests are OCI's.
     ImageLayer asOci() {
         return new ImageLayer(
-                mediaType.replace(
-                        "application/vnd.docker.image.rootfs.diff.tar.gzip",
-                        "application/vnd.oci.image.layer.v1.tar+gzip"),
+                mediaType.replace(DOCKER + ".", MediaType.OCI_LAYER + "+").replace(DOCKER, MediaType.OCI_LAYER),
                 digest,
                 unpacked,
                 sizeBytes);

@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
+import io.panal.containers.store.Compression;
+import io.panal.core.codec.Codec;
+import io.panal.images.manifest.MediaType;
 import io.panal.images.registry.RegistryServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,6 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /// Tests builds as pipelines and libraries ask for them: other platforms, remote contexts, a bounded cache.
 @Timeout(180)
@@ -207,5 +217,145 @@ class PipelineBuildsTest extends OnOneEngine {
 
         assertThat(succeeds(buildx, young).split("CACHED", -1)).hasSize(3);
         assertThat(succeeds(buildx, old)).doesNotContain("CACHED");
+    }
+
+    @Test
+    void theTwoBuildersDifferInArgumentsAndVolumesAsInDocker() throws Exception {
+        Path context = context("""
+                FROM busybox
+                ENV A=env
+                ARG A=arg PLACE=/v
+                ENV B=$A
+                RUN echo $A $B >/seen; mkdir /v; echo old >/v/old
+                VOLUME ["$PLACE"]
+                RUN echo new >/v/new; echo changed >>/v/old; cat /v/new >>/seen
+                COPY Dockerfile /v/
+                CMD cat /seen /v/old; ls /v
+                """);
+        Path plain = context("FROM busybox\nVOLUME /v\nRUN mkdir -p /v; touch /v/new\nCMD ls /v\n");
+        String volumes = succeeds(host.docker, "volume ls -q");
+
+        succeeds(buildx, "build -t kit " + context);
+        succeeds(host.docker, "build -t classic " + context);
+        succeeds(buildx, "build " + plain);
+        succeeds(host.docker, "build -t uncached " + plain);
+
+        assertThat(succeeds(host.docker, "volume ls -q")).isEqualTo(volumes);
+        assertThat(succeeds(host.docker, "run --rm classic")).isEqualTo("env env\nnew\nold\nDockerfile\nold\n");
+        assertThat(succeeds(host.docker, "run --rm kit"))
+                .isEqualTo("arg arg\nnew\nold\nchanged\nDockerfile\nnew\nold\n");
+        assertThat(succeeds(host.docker, "run --rm uncached")).isEmpty();
+    }
+
+    /// @param path below a repository, such as `manifests/latest`
+    private static byte[] fetch(String repository, String path) throws IOException {
+        var address = URI.create("http://%s/%s".formatted(repository.replaceFirst("/", "/v2/"), path));
+        try (InputStream in = address.toURL().openStream()) {
+            return in.readAllBytes();
+        }
+    }
+
+    private static JsonNode manifest(String repository, String tagOrDigest) throws IOException {
+        return Codec.JSON.parse(fetch(repository, "manifests/" + tagOrDigest));
+    }
+
+    @Test
+    void annotationsArriveInTheRegistryEachAtItsPlace() throws Exception {
+        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+            String name = "127.0.0.1:%d/noted".formatted(registry.address().getPort());
+            String build = "build --push %s --annotation manifest:k=v --annotation manifest[linux/amd64]:k=own -t %s:"
+                    .formatted(context("FROM scratch\nCOPY Dockerfile /\n"), name);
+            String indexed = " --annotation index:i=v --annotation manifest-descriptor:d= --platform linux/amd64";
+
+            assertThat(succeeds(buildx, build + "plain --platform linux/s390x")).contains("annotation k is ignored");
+            succeeds(buildx, build + "one" + indexed);
+            succeeds(buildx, build + "two" + indexed + ",linux/s390x");
+
+            assertThat(manifest(name, "plain").path("annotations")).hasToString("{\"k\":\"v\"}");
+            for (String tag : List.of("one", "two")) {
+                JsonNode index = manifest(name, tag);
+                assertThat(index.path("annotations")).hasToString("{\"i\":\"v\"}");
+                assertThat(index.path("manifests")).hasSize(tag.equals("one") ? 1 : 2);
+                for (JsonNode entry : index.path("manifests")) {
+                    boolean isOwn =
+                            entry.at("/platform/architecture").asString().equals("amd64");
+                    JsonNode manifest = manifest(name, entry.path("digest").asString());
+                    assertThat(entry.path("annotations")).hasToString("{\"d\":\"\"}");
+                    assertThat(manifest.at("/annotations/k").asString()).isEqualTo(isOwn ? "own" : "v");
+                    assertThat(manifest.at("/layers/0/mediaType").asString()).endsWith("+gzip");
+                }
+            }
+            assertThat(buildx.run((build + "none --platform linux/arm64,linux/s390x").split(" ", -1))
+                            .err())
+                    .contains("no platform linux/amd64 found");
+        }
+    }
+
+    /// The base has one layer with gzip.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            compression=zstd,force-compression=true,compression-level=3,oci-mediatypes=true | ZSTD ZSTD | oci
+            compression=zstd                                                                | GZIP ZSTD | oci
+            compression=uncompressed,force-compression=true                                 | NONE NONE | oci
+            compression=gzip,compression-level=9,oci-mediatypes=false                       | GZIP GZIP | docker
+            """)
+    void pushedLayersHaveTheCompressionOfTheOutput(String options, String wanted, String types) throws Exception {
+        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+            String name = "127.0.0.1:%d/packed".formatted(registry.address().getPort());
+            succeeds(buildx, "build --push -t %s:base %s".formatted(name, context("FROM busybox")));
+            Path context = context("FROM %s:base\nRUN echo %s >/made\n".formatted(name, options));
+
+            succeeds(buildx, "build -t %s --output type=image,%s,push=true %s".formatted(name, options, context));
+
+            List<String> found = new ArrayList<>();
+            for (JsonNode layer : manifest(name, "latest").path("layers")) {
+                Compression own = Compression.of(Arrays.copyOf(
+                        fetch(name, "blobs/" + layer.path("digest").asString()), 4));
+                assertThat(layer.path("mediaType").asString())
+                        .isEqualTo(types.equals("oci") ? own.mediaType() : MediaType.DOCKER_LAYER_GZIP);
+                found.add(own.name());
+            }
+            assertThat(String.join(" ", found)).isEqualTo(wanted);
+            assertThat(manifest(name, "latest").path("mediaType").asString()).contains(types);
+            succeeds(buildx, "rmi %1$s %1$s:base".formatted(name));
+            succeeds(buildx, "builder prune -f");
+            assertThat(host.docker.run("run", "--rm", name, "cat", "/made").out())
+                    .isEqualTo(options + "\n");
+            succeeds(buildx, "rmi " + name);
+        }
+    }
+
+    @Test
+    void anArchiveHasItsAnnotationsAndCompressionAndCanBeLoaded() throws Exception {
+        String build = "build -t archived -o type=oci,compression=zstd,dest=%s/a.tar %s --annotation "
+                .formatted(directory, context("FROM busybox\nRUN echo archived >/made\n"));
+
+        succeeds(buildx, build + "manifest:k=v --annotation manifest-descriptor:k=v");
+
+        shell("""
+                tar xf a.tar; grep '"k":"v"' index.json
+                grep 'tar+zstd.*"k":"v"' blobs/sha256/$(grep -oE '[0-9a-f]{64}' index.json)
+                """);
+        succeeds(buildx, "load -i %s/a.tar".formatted(directory));
+        assertThat(succeeds(host.docker, "run --rm archived cat /made")).isEqualTo("archived\n");
+        assertThat(buildx.run((build + "index:k=v").split(" ", -1)).err()).contains("index annotations not supported");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "compression=estargz, is not supported by Panal's builder",
+        "compression=rar, unsupported compression type rar",
+        "compression-level=high, non-integer value high",
+        "force-compression=perhaps, non-bool value perhaps",
+        "annotation-layer.k=v, unrecognized annotation type layer"
+    })
+    void anOutputThatCannotBeWrittenIsRefused(String option, String refusal) throws Exception {
+        assertThat(buildx.run(
+                                "build",
+                                "-o",
+                                "type=image," + option,
+                                context("FROM busybox").toString())
+                        .err())
+                .contains(refusal);
     }
 }

@@ -1,0 +1,94 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildPlatform;
+import io.panal.containers.images.ImageForm;
+import io.panal.containers.images.ImageForm.Annotation;
+import io.panal.containers.images.ImageForm.Place;
+import io.panal.containers.images.LayerPacking;
+import io.panal.containers.store.Compression;
+import io.panal.core.text.Booleans;
+import io.panal.images.manifest.Platform;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the options of an output that say in which form its image is written.
+///
+/// Source: BuildKit's `exporter/containerimage`, as Docker 28.5 runs it with containerd's store.
+final class OutputForms {
+    private static final Pattern ANNOTATION =
+            Pattern.compile("annotation(?:-([a-z-]+))?(?:\\[([A-Za-z0-9_/-]+)])?\\.(\\S+)");
+    private static final List<String> OTHERS =
+            List.of("compression", "compression-level", "force-compression", "oci-mediatypes");
+
+    private OutputForms() {}
+
+    /// Whether [#of] reads this option.
+    static boolean reads(String option) {
+        return OTHERS.contains(option) || ANNOTATION.matcher(option).matches();
+    }
+
+    static ImageForm of(Map<String, String> options) throws BuildException {
+        List<Annotation> annotations = new ArrayList<>();
+        for (Map.Entry<String, String> option : options.entrySet()) {
+            Matcher key = ANNOTATION.matcher(option.getKey());
+            if (key.matches()) {
+                annotations.add(annotation(key, option.getValue()));
+            }
+        }
+        boolean needsOci = annotations.stream().anyMatch(each -> each.place() != Place.MANIFEST);
+        return new ImageForm(
+                new LayerPacking(compression(options), level(options), flag(options, "force-compression", false)),
+                annotations,
+                !flag(options, "oci-mediatypes", true) && !needsOci);
+    }
+
+    private static Annotation annotation(Matcher key, String value) throws BuildException {
+        String type = key.group(1) == null ? "manifest" : key.group(1);
+        Optional<Platform> platform = BuildPlatform.parse(key.group(2) == null ? "" : key.group(2));
+        return switch (type) {
+            case "manifest" -> new Annotation(Place.MANIFEST, platform, key.group(3), value);
+            case "manifest-descriptor" -> new Annotation(Place.MANIFEST_DESCRIPTOR, platform, key.group(3), value);
+            case "index" -> new Annotation(Place.INDEX, Optional.empty(), key.group(3), value);
+            case "index-descriptor" -> new Annotation(Place.INDEX_DESCRIPTOR, Optional.empty(), key.group(3), value);
+            default ->
+                throw new BuildException(
+                        "unrecognized annotation type %s: use manifest, manifest-descriptor, index or index-descriptor"
+                                .formatted(type));
+        };
+    }
+
+    private static Compression compression(Map<String, String> options) throws BuildException {
+        String name = options.getOrDefault("compression", "gzip");
+        return switch (name) {
+            case "uncompressed" -> Compression.NONE;
+            case "gzip" -> Compression.GZIP;
+            case "zstd" -> Compression.ZSTD;
+            case "estargz" -> throw RealBuildkit.needed("compression=estargz");
+            default ->
+                throw new BuildException(
+                        "unsupported compression type %s: use gzip, zstd or uncompressed".formatted(name));
+        };
+    }
+
+    private static Optional<Integer> level(Map<String, String> options) throws BuildException {
+        Optional<String> level = Optional.ofNullable(options.get("compression-level"));
+        if (level.isPresent() && !level.get().matches("[-+]?[0-9]{1,9}")) {
+            throw new BuildException("non-integer value %s specified for compression-level".formatted(level.get()));
+        }
+        return level.map(Integer::valueOf);
+    }
+
+    /// An option without a value is true.
+    private static boolean flag(Map<String, String> options, String name, boolean usual) throws BuildException {
+        String text = options.getOrDefault(name, String.valueOf(usual));
+        return text.isEmpty()
+                || Booleans.parse(text)
+                        .orElseThrow(
+                                () -> new BuildException("non-bool value %s specified for %s".formatted(text, name)));
+    }
+}

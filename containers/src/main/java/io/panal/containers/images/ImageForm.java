@@ -1,0 +1,107 @@
+package io.panal.containers.images;
+
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.MediaType;
+import io.panal.images.manifest.Platform;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The form in which an image is published: compression, annotations and media types. None changes its id.
+///
+/// @param hasDockerTypes whether its documents have Docker's media types instead of OCI's
+public record ImageForm(LayerPacking packing, List<Annotation> annotations, boolean hasDockerTypes) {
+    public static final ImageForm USUAL = new ImageForm(LayerPacking.USUAL, List.of(), false);
+
+    public ImageForm {
+        annotations = List.copyOf(annotations);
+    }
+
+    /// What carries an annotation. A descriptor is the reference to a document.
+    public enum Place {
+        MANIFEST,
+        MANIFEST_DESCRIPTOR,
+        INDEX,
+        INDEX_DESCRIPTOR
+    }
+
+    /// @param platform empty for the images of all platforms
+    public record Annotation(Place place, Optional<Platform> platform, String name, String value) {}
+
+    /// The annotations of a place; one for the platform replaces one for all.
+    public Map<String, String> annotations(Place place, Optional<Platform> platform) {
+        Map<String, String> chosen = new TreeMap<>();
+        for (Optional<Platform> wanted : List.of(Optional.<Platform>empty(), platform)) {
+            annotations.stream()
+                    .filter(each -> each.place() == place && each.platform().equals(wanted))
+                    .forEach(each -> chosen.put(each.name(), each.value()));
+        }
+        return chosen;
+    }
+
+    public boolean annotates(Place place) {
+        return annotations.stream().anyMatch(each -> each.place() == place);
+    }
+
+    /// Stores images in this form.
+    ///
+    /// @param images by platform; the first is the one that runs here
+    /// @param isIndexed whether an index lists them; otherwise there must be only one
+    public StoredImage store(ImageStore store, Map<Platform, StoredImage> images, boolean isIndexed, String name)
+            throws IOException {
+        try (ImageImport making = store.begin()) {
+            List<StoredImage> members = new ArrayList<>();
+            for (var image : images.entrySet()) {
+                members.add(making.compose(
+                        packing.layers(store, making, image.getValue()),
+                        store.source(image.getValue()),
+                        isIndexed ? List.of() : List.of(name),
+                        manifest -> describeManifest(manifest, image.getKey())));
+            }
+            return isIndexed
+                    ? making.index(members, List.of(name), index -> describeIndex(index, List.copyOf(images.keySet())))
+                    : members.getFirst();
+        }
+    }
+
+    private void describeManifest(ObjectNode manifest, Platform platform) {
+        annotate(manifest, Place.MANIFEST, Optional.of(platform));
+        if (hasDockerTypes) {
+            manifest.put("mediaType", MediaType.DOCKER_MANIFEST);
+            manifest.withObjectProperty("config").put("mediaType", MediaType.DOCKER_CONFIG);
+            for (JsonNode layer : manifest.path("layers")) {
+                ((ObjectNode) layer)
+                        .put(
+                                "mediaType",
+                                ImageLayer.dockerType(layer.path("mediaType").asString()));
+            }
+        }
+    }
+
+    private void describeIndex(ObjectNode index, List<Platform> platforms) {
+        annotate(index, Place.INDEX, Optional.empty());
+        for (int i = 0; i < platforms.size(); i++) {
+            annotate(
+                    (ObjectNode) index.path("manifests").path(i),
+                    Place.MANIFEST_DESCRIPTOR,
+                    Optional.of(platforms.get(i)));
+        }
+        if (hasDockerTypes) {
+            index.put("mediaType", MediaType.DOCKER_LIST);
+        }
+    }
+
+    /// Adds the annotations of a place to a document or a descriptor.
+    public void annotate(ObjectNode node, Place place, Optional<Platform> platform) {
+        annotations(place, platform)
+                .forEach((name, value) -> node.withObjectProperty("annotations").put(name, value));
+    }
+}
