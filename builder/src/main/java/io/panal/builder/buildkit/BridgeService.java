@@ -41,7 +41,7 @@ final class BridgeService extends LLBBridgeImplBase {
 
     private <T> void answer(StreamObserver<T> client, Work<T> work) {
         String build = CallHeaders.current().build();
-        BlockingCalls.one(client, () -> work.result(jobs.require(build)));
+        BlockingCalls.one(client, () -> work.result(jobs.require(build).accepted()));
     }
 
     @Override

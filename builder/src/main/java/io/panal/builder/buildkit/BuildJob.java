@@ -20,6 +20,7 @@ final class BuildJob {
     private final BuildProgress progress = new BuildProgress();
     private final Map<String, StoredImage> results = new ConcurrentHashMap<>();
     private final BlockingQueue<ReturnRequest> returned = new ArrayBlockingQueue<>(1);
+    private volatile Optional<BuildException> refusal = Optional.empty();
 
     /// @param session        id of the client's session; empty if it has none
     /// @param hasHostNetwork whether commands may use this host's network
@@ -30,6 +31,18 @@ final class BuildJob {
 
     boolean hasHostNetwork() {
         return hasHostNetwork;
+    }
+
+    /// Makes the client's further requests fail at once. They would wait for a session that it has given up.
+    void refuse(BuildException why) {
+        refusal = Optional.of(why);
+    }
+
+    BuildJob accepted() throws BuildException {
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+        return this;
     }
 
     BuildSession session(AwaitedObjects<BuildSession> sessions) throws InterruptedException {

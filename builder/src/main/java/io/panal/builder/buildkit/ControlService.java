@@ -97,8 +97,13 @@ final class ControlService extends ControlImplBase {
 
     private Map<String, String> solve(SolveRequest request, BuildJob job) throws IOException, InterruptedException {
         List<Exporter> exporters = exporters(request);
-        Exports.require(exporters, job.progress());
-        requireKnown(request);
+        try {
+            Exports.require(exporters, job.progress());
+            requireKnown(request);
+        } catch (BuildException refused) {
+            job.refuse(refused);
+            throw refused;
+        }
         if (request.getFrontend().isEmpty() && request.hasDefinition()) {
             // The client has sent no instructions, and unlike buildx it will send none later.
             return Map.of();
