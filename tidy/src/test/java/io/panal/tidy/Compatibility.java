@@ -19,6 +19,7 @@ import io.panal.core.host.StartExecution;
 import io.panal.core.host.SystemParameters;
 import io.panal.core.host.UpdateContainer;
 import io.panal.core.model.Id;
+import io.panal.core.model.OptionKeys;
 import io.panal.core.model.ServiceSpec;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -44,6 +45,19 @@ final class Compatibility {
 
             Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](decisions/unknown-fields.md)).
             The case of letters in a field's name does not matter. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
+            """;
+
+    private static final String OPTIONS = """
+
+            ## Keys in maps of options
+
+            The table has the keys that Docker 28.5 honours in a network's `Options` and `IPAM.Options`, and in the `DriverOpts` of endpoints and
+            attachments (`OptionKeys`). Other keys are stored and ignored, as in Docker, with a warning where the answer has one.
+            The options of volumes and logs are honoured or refused, unknown ones too, as in Docker. The exceptions are `mode`, `max-buffer-size` and
+            `compress` of logs, which are accepted: a log never delays a container, and Panal does not compress log files.
+
+            | options of | key | |
+            |---|---|---|
             """;
 
     private static final Pattern STORED = Pattern.compile(
@@ -87,6 +101,7 @@ final class Compatibility {
             page.call = request.call().substring("POST ".length());
             page.addFields(request.body(), "");
         }
+        page.addOptionKeys();
         page.lines.addAll(List.of("", "## Parameters of images, builds, archives and `docker system df`", ""));
         page.lines.add(
                 "All are honoured or refused with a message; `cachefrom` only decides whether the host's cache is used, and prints a warning. "
@@ -96,6 +111,21 @@ final class Compatibility {
             page.addParameters(query.body());
         }
         return page.lines;
+    }
+
+    private void addOptionKeys() {
+        OPTIONS.lines().forEach(lines::add);
+        for (OptionKeys map : OptionKeys.values()) {
+            for (OptionKeys.Key key : map.keys()) {
+                String fate = switch (key) {
+                    case OptionKeys.Key.Honoured _ -> "honoured";
+                    case OptionKeys.Key.Refused(String _, String instead, List<String> usual) ->
+                        "refused%s: %s"
+                                .formatted(usual.isEmpty() ? "" : " but for `" + usual.getFirst() + "`", instead);
+                };
+                lines.add("| %s | `%s` | %s |".formatted(map.owner(), key.name(), fate));
+            }
+        }
     }
 
     private void addParameters(Class<?> record) {

@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import io.panal.core.model.Network.Ipam;
 import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.model.Network.Subnet;
+import io.panal.core.model.OptionKeys;
 import io.panal.core.model.TaskSpec.NetworkTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,12 +31,19 @@ final class Networks {
                 name,
                 networks.labels(part),
                 driver(part),
-                part.pairs("driver_opts"),
+                options(part, "driver_opts", OptionKeys.OVERLAY),
                 part.says("internal"),
                 part.says("attachable"),
                 false,
                 part.says("enable_ipv6"),
                 ipam(part));
+    }
+
+    private static Map<String, String> options(ProjectPart part, String key, OptionKeys keys) {
+        Map<String, String> options = part.pairs(key);
+        keys.refusal(options).ifPresent(why -> part.refuse(key, why));
+        keys.warnings(options).forEach(warning -> part.remark(key, warning.replaceFirst("\\.$", "")));
+        return options;
     }
 
     /// Many compose files have `bridge`, compose's default on one host. An overlay is the same for several hosts.
@@ -71,7 +79,8 @@ final class Networks {
                         part.text("gateway").orElse(""),
                         part.pairs("aux_addresses")))
                 .toList();
-        return Optional.of(new Ipam(ipam.text("driver").orElse(""), ipam.pairs("options"), subnets));
+        return Optional.of(
+                new Ipam(ipam.text("driver").orElse(""), options(ipam, "options", OptionKeys.IPAM_OF_SWARM), subnets));
     }
 
     /// The networks of a service.

@@ -7,10 +7,12 @@ import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.core.model.OptionKeys;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -20,9 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ClusterNetworkCalls {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
-    private static final String DRIVER_OPTIONS = "com.docker.network.driver.";
-    private static final List<String> OVERLAY_OPTIONS =
-            List.of(DRIVER_OPTIONS + "mtu", DRIVER_OPTIONS + "overlay.vxlanid_list");
     private static final List<String> TYPES = List.of("builtin", "custom");
     private static final List<String> TRUE = List.of("true", "1");
     private static final List<String> FALSE = List.of("false", "0");
@@ -106,6 +105,17 @@ public final class ClusterNetworkCalls {
                 || tree.path("Scope").asString("").equals("swarm");
     }
 
+    /// Returns the warnings about options.
+    ///
+    /// @throws ApiRefusal for an option that Docker honours and Panal does not
+    static List<String> checked(OptionKeys keys, Map<String, String> options) {
+        Optional<String> refusal = keys.refusal(options);
+        if (refusal.isPresent()) {
+            throw new ApiRefusal(400, refusal.get());
+        }
+        return keys.warnings(options);
+    }
+
     static ApiResult create(Ask ask) {
         Shape.Fitted body = Bodies.fitted(ask.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
@@ -118,10 +128,9 @@ public final class ClusterNetworkCalls {
         }
         ServiceRules.checkName(spec.name());
         List<String> warnings = new ArrayList<>(body.warnings());
-        spec.options().keySet().stream()
-                .filter(option -> option.startsWith(DRIVER_OPTIONS) && !OVERLAY_OPTIONS.contains(option))
-                .forEach(option ->
-                        warnings.add("%s is ignored: the overlay driver has no such option.".formatted(option)));
+        warnings.addAll(checked(OptionKeys.OVERLAY, spec.options()));
+        warnings.addAll(checked(
+                OptionKeys.IPAM_OF_SWARM, spec.ipam().map(Network.Ipam::options).orElse(Map.of())));
         var id = new Id<Network>(ask.freshName().get());
         return new Submit(new Command.CreateNetwork(id, spec), done -> {
             ObjectNode node = JsonNodeFactory.instance.objectNode();

@@ -9,10 +9,13 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.core.model.OptionKeys;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TaskSpec;
 import io.panal.core.text.Printable;
 import io.panal.core.volume.UnclaimedVolumes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,10 +86,11 @@ final class ServiceCalls {
         Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
         ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
+        List<String> warnings = warnings(body, spec, List.of());
         var id = new Id<Service>(ask.freshName().get());
         return new Submit(
                 new Command.CreateService(id, spec, ask.request().registryAuth()).withDeployment(deployment(ask)),
-                done -> created(done.id(), warnings(body, done)));
+                done -> created(done.id(), joined(warnings, done)));
     }
 
     /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
@@ -125,6 +129,7 @@ final class ServiceCalls {
         Service service = Lookup.service(ask.view(), name);
         ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
+        List<String> warnings = warnings(body, spec, service.spec().wantedNetworks());
         return new Submit(
                 new Command.UpdateService(
                                 service.id(),
@@ -133,7 +138,7 @@ final class ServiceCalls {
                                 rollback.equals("previous"),
                                 ask.request().registryAuth())
                         .withDeployment(deployment(ask)),
-                done -> updated(warnings(body, done)));
+                done -> updated(joined(warnings, done)));
     }
 
     static Answered updated(List<String> warnings) {
@@ -147,8 +152,24 @@ final class ServiceCalls {
         return new Submit(new Command.RemoveService(service.id()), _ -> Answered.empty(200));
     }
 
-    private static List<String> warnings(Shape.Fitted body, Answer.Done done) {
-        return Stream.concat(body.warnings().stream(), done.warnings().stream()).toList();
+    /// Checks the options of a service's attachments, and returns all warnings about the request.
+    ///
+    /// @param stored attachments that the service has. Release 0.1.0 took any option, and such a service must
+    ///     still take updates
+    private static List<String> warnings(Shape.Fitted body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
+        List<String> warnings = new ArrayList<>(body.warnings());
+        for (TaskSpec.NetworkTarget target : spec.wantedNetworks()) {
+            if (stored.stream().anyMatch(own -> own.driverOpts().equals(target.driverOpts()))) {
+                OptionKeys.ATTACHMENT.refusal(target.driverOpts()).ifPresent(warnings::add);
+            } else {
+                warnings.addAll(ClusterNetworkCalls.checked(OptionKeys.ATTACHMENT, target.driverOpts()));
+            }
+        }
+        return warnings;
+    }
+
+    private static List<String> joined(List<String> warnings, Answer.Done done) {
+        return Stream.concat(warnings.stream(), done.warnings().stream()).toList();
     }
 
     /// Replaces the names of networks by their ids.

@@ -78,6 +78,46 @@ class ClusterApiTest {
                 .contains("com.docker.network.driver.mtuu is ignored");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Options':{'com.docker.network.advertise_addr_nmsgs':'3'}",
+                "'IPAM':{'Options':{'com.docker.network.ipam.serial':'false'}}"
+            })
+    void anOptionOfAnOverlayThatOnlyDockerHonoursIsRefused(String options) {
+        String body = "{'Name':'n','Driver':'overlay',%s}".formatted(options).replace('\'', '"');
+
+        var answered = (Answered) ask("POST", "/networks/create", body);
+
+        assertThat(answered.status()).isEqualTo(400);
+        assertThat(answered.body().orElseThrow().toString()).contains("is not supported");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/services/create", "/services/web/update?version=1"})
+    void theOptionsOfAnAttachmentAreRefusedOrGetAWarning(String target) {
+        var spec = (ObjectNode) get("/services/web").path("Spec");
+        ObjectNode options = spec.withObjectProperty("TaskTemplate")
+                .putArray("Networks")
+                .addObject()
+                .put(
+                        "Target",
+                        Swarm.view().networks().all().iterator().next().id().value())
+                .putObject("DriverOpts");
+
+        options.put("colour", "red");
+        var submit = (ApiResult.Submit) ask("POST", target, spec.toString());
+        options.put("com.docker.network.endpoint.sysctls", "net.ipv4.conf.IFNAME.log_martians=1");
+        var refused = (Answered) ask("POST", target, spec.toString());
+
+        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+                        .body()
+                        .orElseThrow()
+                        .toString())
+                .contains("colour is ignored");
+        assertThat(refused.body().orElseThrow().toString()).contains("endpoint.sysctls is not supported");
+    }
+
     @Test
     void aJobTakesTheDefaultsThatInspectAdds() {
         var spec = (ObjectNode) get("/services/web?insertDefaults=true").path("Spec");

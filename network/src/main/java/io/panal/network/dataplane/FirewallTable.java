@@ -56,6 +56,7 @@ final class FirewallTable {
         Nftables change = new Nftables(TABLE.family(), TABLE.name());
         Optional<Openings> before = written.filter(old -> !old.equals(Openings.NONE)
                 && old.devices().equals(wanted.devices())
+                && old.direct().equals(wanted.direct())
                 && old.ofDocker().equals(wanted.ofDocker())
                 && old.forNodes().equals(wanted.forNodes())
                 && old.tunnels().equals(wanted.tunnels()));
@@ -219,6 +220,8 @@ final class FirewallTable {
             table.rule("before_forward", all(incoming(true, device), mark()));
             table.rule("to_containers", all(outgoing(true, device), mark()));
         }
+        // The host's table decides which of these packets pass.
+        wanted.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), mark())));
         for (Expression[] expected : List.of(
                 hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true),
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, true))) {

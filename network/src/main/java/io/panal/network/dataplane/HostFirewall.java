@@ -62,8 +62,14 @@ final class HostFirewall {
     ///
     /// @param tunnels UDP port of VXLAN; empty outside a swarm
     /// @param relayed published ports whose clients connect to a socket of the daemon
-    record Known(List<String> nodes, Optional<Integer> tunnels, List<String> devices, List<HostPortKey> relayed) {
-        static final Known NOTHING = new Known(List.of(), Optional.empty(), List.of(), List.of());
+    /// @param direct see [Openings#direct]
+    record Known(
+            List<String> nodes,
+            Optional<Integer> tunnels,
+            List<String> devices,
+            List<HostPortKey> relayed,
+            List<String> direct) {
+        static final Known NOTHING = new Known(List.of(), Optional.empty(), List.of(), List.of(), List.of());
     }
 
     /// Changes nothing yet.
@@ -107,11 +113,12 @@ final class HostFirewall {
         if (!addresses.equals(known.nodes())) {
             nodes = addresses(addresses);
         }
-        learn(new Known(addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed()));
+        learn(new Known(
+                addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed(), known.direct()));
     }
 
-    void forwards(List<String> devices, List<HostPortKey> relayed) throws IOException {
-        learn(new Known(known.nodes(), known.tunnels(), devices, relayed));
+    void forwards(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
+        learn(new Known(known.nodes(), known.tunnels(), devices, relayed, direct));
     }
 
     private void learn(Known next) throws IOException {
@@ -146,7 +153,7 @@ final class HostFirewall {
             port(Purpose.MANAGER).ifPresent(forAll::add);
         }
         List<String> dockers = known.devices().isEmpty() && known.tunnels().isEmpty() ? List.of() : ofDocker;
-        return new Openings(known.devices(), dockers, nodes, forNodes, forAll, known.tunnels());
+        return new Openings(known.devices(), known.direct(), dockers, nodes, forNodes, forAll, known.tunnels());
     }
 
     private Optional<HostPortKey> port(Purpose purpose) {

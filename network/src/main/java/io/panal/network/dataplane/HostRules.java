@@ -14,7 +14,6 @@ import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Field;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
-import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import java.net.Inet4Address;
 import java.util.ArrayList;
@@ -23,9 +22,9 @@ import java.util.List;
 /// The rules of the host's table, except the elements of its maps. Start at [#add].
 final class HostRules {
     private static final int SOURCE4 = 12;
-    private static final int DESTINATION4 = 16;
+    static final int DESTINATION4 = 16;
     private static final int SOURCE6 = 8;
-    private static final int DESTINATION6 = 24;
+    static final int DESTINATION6 = 24;
     /// Docker's swarm redirects a port at priority -100 even if it could not open it; the later rule would win.
     private static final int BEFORE_IPTABLES = -101;
 
@@ -52,8 +51,9 @@ final class HostRules {
             table.chain("returning", "filter", Nftables.Hook.PREROUTING, -150);
             entry.ingress().forEach(subnet -> addReturnMark(table, subnet));
         }
-        addMasquerading(table, entry.networks().bridges());
-        addFilters(table, entry.networks().bridges());
+        addMasquerading(table);
+        addFilters(table);
+        BridgeRules.add(table, entry.networks());
         entry.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
     }
 
@@ -160,7 +160,7 @@ final class HostRules {
                                 Expression.store(Expression.Meta.MARK, FIRST))));
     }
 
-    private static void addMasquerading(Nftables table, List<BridgeNetwork> bridges) {
+    private static void addMasquerading(Nftables table) {
         table.chain("leaving", "nat", Nftables.Hook.POSTROUTING, 100);
         for (String device : List.of(HostTable.GATEWAY, HostTable.INGRESS)) {
             table.rule(
@@ -171,19 +171,9 @@ final class HostRules {
                             outgoing(false, HostTable.INGRESS),
                             one(Expression.masquerade())));
         }
-        for (BridgeNetwork bridge : bridges) {
-            if (bridge.traffic().masquerade() && !bridge.traffic().internal()) {
-                table.rule(
-                        "leaving",
-                        all(
-                                incoming(true, bridge.device()),
-                                outgoing(false, bridge.device()),
-                                one(Expression.masquerade())));
-            }
-        }
     }
 
-    private static void addFilters(Nftables table, List<BridgeNetwork> bridges) {
+    private static void addFilters(Nftables table) {
         table.chain("loopback", "filter", Nftables.Hook.PREROUTING, -300);
         // Publishing needs the setting route_localnet, which would also let neighbours reach
         // 127.0.0.0/8.
@@ -216,9 +206,6 @@ final class HostRules {
                             hasBits(Expression.Connection.STATE, Expression.STATE_NEW, false),
                             one(Expression.drop())));
         }
-        for (BridgeNetwork bridge : bridges) {
-            addBridgeFilter(table, bridge);
-        }
     }
 
     /// Excludes VXLAN packets from connection tracking. Otherwise each connection in an overlay would need a second
@@ -235,21 +222,7 @@ final class HostRules {
         table.rule("tunnelling", all(tunnelled, one(Expression.untracked())));
     }
 
-    private static void addBridgeFilter(Nftables table, BridgeNetwork bridge) {
-        Expression[] in = all(incoming(false, bridge.device()), outgoing(true, bridge.device()));
-        if (bridge.traffic().internal()) {
-            table.rule("forwarded", all(in, one(Expression.drop())));
-            table.rule(
-                    "forwarded",
-                    all(incoming(true, bridge.device()), outgoing(false, bridge.device()), one(Expression.drop())));
-        }
-        // With br_netfilter, this hook also sees packets between two ports of the bridge.
-        table.rule(
-                "forwarded",
-                all(bridge.traffic().betweenContainers() ? in : outgoing(true, bridge.device()), dropUnpublished()));
-    }
-
-    private static Expression[] dropUnpublished() {
+    static Expression[] dropUnpublished() {
         return all(
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, false),
                 hasBits(Expression.Connection.STATE, Expression.STATE_NEW, true),

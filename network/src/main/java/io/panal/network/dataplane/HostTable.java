@@ -88,7 +88,7 @@ final class HostTable {
     /// The networks of containers in the host's namespace.
     ///
     /// @param gateway the gateway bridge's address and prefix, if it exists
-    record ContainerNetworks(Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
+    record ContainerNetworks(Optional<Cidr> gateway, List<BridgeNetwork> bridges, RoutedPorts routed) {
         ContainerNetworks {
             bridges = List.copyOf(bridges);
         }

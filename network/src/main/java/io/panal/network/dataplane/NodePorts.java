@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netfilter.Protocol;
+import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
@@ -91,10 +92,16 @@ final class NodePorts implements Closeable {
         hold(wanted, preparing, found);
         reservations.relayTo(relayed(wanted));
         boolean hasIpv6Only = wanted.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
-        HostTable.ContainerNetworks networks = new HostTable.ContainerNetworks(gateway.subnet(), bridges.wanted());
+        HostTable.ContainerNetworks networks =
+                new HostTable.ContainerNetworks(gateway.subnet(), bridges.wanted(), RoutedPorts.of(tasks, bridges));
         List<String> devices = new ArrayList<>(networks.devices());
         ingress.ifPresent(_ -> devices.addFirst(HostTable.INGRESS));
-        firewall.forwards(devices, reachingSockets(wanted, ipv6.isPresent() || hasIpv6Only));
+        List<String> direct = networks.bridges().stream()
+                .filter(bridge ->
+                        bridge.has(BridgeNetwork.Mode.ROUTED) || bridge.has(BridgeNetwork.Mode.NAT_UNPROTECTED))
+                .map(BridgeNetwork::device)
+                .toList();
+        firewall.forwards(devices, direct, reachingSockets(wanted, ipv6.isPresent() || hasIpv6Only));
         if (!networks.isEmpty()) {
             return table.match(
                     new HostTable.RuleInputs(
@@ -161,12 +168,12 @@ final class NodePorts implements Closeable {
         return new HostTable.Target(address, port, hasAlias ? Optional.of(Ipv6Aliases.of(address)) : Optional.empty());
     }
 
-    private static Map<HostPortKey, List<HostTable.Target>> targets(TaskPlan plan, Optional<OverlayNetwork> ipv6) {
+    private Map<HostPortKey, List<HostTable.Target>> targets(TaskPlan plan, Optional<OverlayNetwork> ipv6) {
         boolean hasAlias = ipv6.filter(mesh -> plan.gatewayAddress().isPresent()
                         || plan.endpointOn(mesh.id()).isPresent())
                 .isPresent();
         Map<HostPortKey, List<HostTable.Target>> targets = new TreeMap<>();
-        plan.hostPortAddress()
+        RoutedPorts.redirectedTo(plan, bridges)
                 .ifPresent(address -> plan.task()
                         .hostPorts()
                         .forEach(port -> HostPortKey.of(port)
@@ -213,6 +220,9 @@ final class NodePorts implements Closeable {
         List<HostPortKey> held = new ArrayList<>();
         try {
             for (TaskNetwork.HostPort port : wanted) {
+                if (port.publishedPort() == TaskNetwork.HostPort.ROUTED) {
+                    continue;
+                }
                 HostPortKey key = HostPortKey.of(port)
                         .orElseThrow(
                                 () -> new IOException("port %d/%s cannot be published: Panal supports only tcp and udp"

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /// What a host's firewall must let pass for Panal.
 ///
 /// @param devices the interfaces whose packets are forwarded
+/// @param direct those of them whose containers the outside may reach at their own addresses
 /// @param ofDocker the bridges of Docker's containers
 /// @param nodes the addresses of the swarm's nodes
 /// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP and ICMP
@@ -17,15 +18,18 @@ import java.util.stream.Stream;
 /// @param tunnels UDP port of VXLAN, which is closed to all others even without a firewall; empty outside a swarm
 record Openings(
         List<String> devices,
+        List<String> direct,
         List<String> ofDocker,
         Set<InetAddress> nodes,
         List<HostPortKey> forNodes,
         Set<HostPortKey> forAll,
         Optional<Integer> tunnels) {
-    static final Openings NONE = new Openings(List.of(), List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
+    static final Openings NONE =
+            new Openings(List.of(), List.of(), List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
 
     Openings {
         devices = List.copyOf(devices);
+        direct = List.copyOf(direct);
         ofDocker = List.copyOf(ofDocker);
         nodes = Set.copyOf(nodes);
         forNodes = List.copyOf(forNodes);

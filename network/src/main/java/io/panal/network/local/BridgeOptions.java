@@ -1,13 +1,14 @@
 package io.panal.network.local;
 
 import io.panal.core.text.Booleans;
+import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 
-/// The options of Docker's bridge driver. Other options are stored, but have no effect.
+/// The options of Docker's bridge driver. `OptionKeys` decides about the others.
 ///
 /// @param device the bridge's name; empty to choose one
 /// @param betweenContainers `enable_icc`: whether its containers can reach each other
@@ -19,6 +20,15 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
     static final String MASQUERADE = "com.docker.network.bridge.enable_ip_masquerade";
     static final String BINDING = "com.docker.network.bridge.host_binding_ipv4";
     static final String MTU = "com.docker.network.driver.mtu";
+    /// These two end with the family's number.
+    private static final String MODE = "com.docker.network.bridge.gateway_mode_ipv";
+
+    private static final String SOURCE = "com.docker.network.host_ipv";
+    private static final Map<String, BridgeNetwork.Mode> MODES = Map.of(
+            "nat", BridgeNetwork.Mode.NAT,
+            "nat-unprotected", BridgeNetwork.Mode.NAT_UNPROTECTED,
+            "routed", BridgeNetwork.Mode.ROUTED,
+            "isolated", BridgeNetwork.Mode.ISOLATED);
     private static final int DEVICE_CHARACTERS = 15;
     private static final int LARGEST_MTU = 65_535;
 
@@ -30,6 +40,35 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
                 isSet(options, MASQUERADE),
                 published(options.getOrDefault(BINDING, "")),
                 mtu(options.getOrDefault(MTU, "")));
+    }
+
+    /// Reads the gateway mode and the host's address of one family.
+    ///
+    /// @throws InvalidNetworkException in dockerd's words, if it has some
+    static BridgeNetwork.Gateway gateway(Map<String, String> options, boolean ipv6, boolean isInternal)
+            throws InvalidNetworkException {
+        String family = ipv6 ? "6" : "4";
+        String word = options.getOrDefault(MODE + family, "nat");
+        BridgeNetwork.Mode mode = MODES.get(word);
+        if (mode == null) {
+            throw InvalidNetworkException.invalid(
+                    "failed to parse %s value: %s (unknown gateway mode %2$s)".formatted(MODE + family, word));
+        }
+        if (mode == BridgeNetwork.Mode.ISOLATED && !isInternal) {
+            throw InvalidNetworkException.invalid("gateway mode 'isolated' can only be used for an internal network");
+        }
+        String text = options.getOrDefault(SOURCE + family, "");
+        Optional<InetAddress> source = address(text).filter(own -> own instanceof Inet4Address != ipv6);
+        if (source.isEmpty() && !text.isEmpty()) {
+            throw InvalidNetworkException.invalid(
+                    "failed to parse %s value: %s (not an IPv%s address)".formatted(SOURCE + family, text, family));
+        }
+        return new BridgeNetwork.Gateway(mode, source.filter(own -> !own.isAnyLocalAddress()));
+    }
+
+    /// Whether [#gateway] reads this option.
+    static boolean isOfGateway(String key) {
+        return key.startsWith(MODE) || key.startsWith(SOURCE);
     }
 
     private static String device(String name) throws InvalidNetworkException {

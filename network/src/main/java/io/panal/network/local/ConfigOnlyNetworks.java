@@ -77,6 +77,7 @@ final class ConfigOnlyNetworks {
                         .map(told -> new LocalNetwork.Subnet("", "", "", true, told))
                         .toList(),
                 request.addressOptions(),
-                List.of());
+                List.of(),
+                true);
     }
 }

@@ -1,8 +1,10 @@
 package io.panal.network.local;
 
+import io.panal.core.model.OptionKeys;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.ParentNetwork;
+import io.panal.network.plan.TaskNetwork;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A network of this host, as its JSON file contains it. The names of the components are the keys of the file.
@@ -20,6 +23,8 @@ import java.util.stream.Stream;
 /// @param subnets IPv4 before IPv6
 /// @param addressOptions see [NetworkRequest#addressOptions]
 /// @param unusedSubnets see [NetworkRequest#unusedSubnets]
+/// @param hasGatewayOptions whether gateway modes and the host's addresses in its options have an effect. Release
+///     0.1.0 only stored them, and an upgrade must not change the traffic of its networks
 public record LocalNetwork(
         String id,
         String name,
@@ -30,7 +35,8 @@ public record LocalNetwork(
         Map<String, String> labels,
         List<Subnet> subnets,
         Optional<Map<String, String>> addressOptions,
-        List<NetworkRequest.Subnet> unusedSubnets) {
+        List<NetworkRequest.Subnet> unusedSubnets,
+        boolean hasGatewayOptions) {
     /// The network for containers without a chosen one.
     public static final String DEFAULT = "bridge";
 
@@ -130,12 +136,68 @@ public record LocalNetwork(
                         .map(subnet -> new Cidr(subnet.bridge(), subnet.whole().prefix()))
                         .toList(),
                 own.mtu(),
-                new BridgeNetwork.Traffic(kind.internal(), own.betweenContainers(), own.masquerade()));
+                new BridgeNetwork.Traffic(
+                        kind.internal(), own.betweenContainers(), own.masquerade(), gateway(false), gateway(true)));
     }
 
-    /// The address of this host for published ports without an own one; empty for all addresses.
-    public String publishedOn() {
-        return checked().published();
+    private BridgeNetwork.Gateway gateway(boolean ipv6) {
+        try {
+            return BridgeOptions.gateway(hasGatewayOptions ? options : Map.of(), ipv6, kind.internal());
+        } catch (InvalidNetworkException refused) {
+            throw new IllegalStateException(
+                    "stored network %s has invalid options %s".formatted(name, options), refused);
+        }
+    }
+
+    /// A container's published port as this bridge provides it: on the network's address if it names none, and
+    /// without a port of the host if all its families are routed.
+    public TaskNetwork.HostPort published(TaskNetwork.HostPort asked) {
+        String address = asked.address().isEmpty() ? checked().published() : asked.address();
+        var port = new TaskNetwork.HostPort(asked.protocol(), asked.publishedPort(), asked.targetPort(), address);
+        return isRouted(port::isFor)
+                ? new TaskNetwork.HostPort(port.protocol(), TaskNetwork.HostPort.ROUTED, port.targetPort(), address)
+                : port;
+    }
+
+    /// Whether the network has some of these families, and routes all of those.
+    ///
+    /// @param families tests `true` for IPv6
+    private boolean isRouted(Predicate<Boolean> families) {
+        List<BridgeNetwork.Mode> modes = Stream.of(false, true)
+                .filter(families.and(ipv6 -> subnet(ipv6).isPresent()))
+                .map(ipv6 -> gateway(ipv6).mode())
+                .distinct()
+                .toList();
+        return modes.equals(List.of(BridgeNetwork.Mode.ROUTED));
+    }
+
+    /// A sentence for each part of the request that has no effect.
+    public List<String> warnings() {
+        return Stream.of(
+                        kind.optionKeys().map(keys -> keys.warnings(options)).orElse(List.of()),
+                        OptionKeys.IPAM_OF_HOST.warnings(addressOptions.orElse(Map.of())),
+                        unusedSubnets.stream()
+                                .map(unused -> "Subnet %s is ignored: add --ipv6.".formatted(unused.subnet()))
+                                .toList())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /// The options that Docker honours and that have no effect here, because release 0.1.0 has stored them.
+    List<String> idleOptions() {
+        Stream<String> refused = options.keySet().stream()
+                .filter(key -> kind.optionKeys()
+                        .flatMap(keys -> keys.refusal(Map.of(key, options.getOrDefault(key, ""))))
+                        .isPresent());
+        Stream<String> ofGateway = options.keySet().stream()
+                .filter(key -> isBridge() && !hasGatewayOptions && BridgeOptions.isOfGateway(key));
+        return Stream.concat(refused, ofGateway).toList();
+    }
+
+    /// The address of this host for published ports without an own one: an empty text for all addresses, and none
+    /// if the network routes all its families.
+    public Optional<String> publishedOn() {
+        return isRouted(_ -> true) ? Optional.empty() : Optional.of(checked().published());
     }
 
     /// The options were checked before the network was created.

@@ -1,5 +1,6 @@
 package io.panal.network.local;
 
+import io.panal.core.host.CreateNetwork;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
@@ -98,6 +99,12 @@ public final class LocalNetworks {
         gateway.load();
         for (LocalNetwork network : files.load()) {
             networks.put(network.id(), network);
+            if (!network.idleOptions().isEmpty()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        () -> "options of a network have no effect; create it again name=%s options=%s"
+                                .formatted(network.name(), network.idleOptions()));
+            }
         }
     }
 
@@ -187,6 +194,11 @@ public final class LocalNetworks {
         }
     }
 
+    /// Reads a client's request for [#create].
+    public NetworkRequest request(CreateNetwork body) throws InvalidNetworkException {
+        return NetworkRequest.of(body, defaults.options());
+    }
+
     /// Creates a network.
     ///
     /// @throws InvalidNetworkException if the request is invalid, or conflicts with another network
@@ -197,10 +209,18 @@ public final class LocalNetworks {
                 throw InvalidNetworkException.invalid("invalid name: " + wanted.name());
             }
             NetworkRequest request = withDefaults(ConfigOnlyNetworks.completed(wanted, networks.values()));
+            Optional<String> refusal = request.kind().optionKeys().flatMap(keys -> keys.refusal(request.options()));
+            if (refusal.isPresent()) {
+                throw InvalidNetworkException.invalid(refusal.get());
+            }
             if (!request.kind().driver().isEmpty()) {
                 return createWithDriver(request, NetworkIds.random());
             }
             BridgeOptions options = BridgeOptions.of(request.options());
+            for (boolean ipv6 : List.of(false, true)) {
+                var _ = BridgeOptions.gateway(
+                        request.options(), ipv6, request.kind().internal());
+            }
             var _ = defaultNetwork();
             if (request.name().equals(GatewayNetwork.NAME)) {
                 return createGateway(request);
@@ -336,7 +356,8 @@ public final class LocalNetworks {
                 new Subnets(others, host, defaults.pools())
                         .choose(request, request.kind().ofSwarm() ? NetworkIds.derived(id) : id),
                 request.addressOptions(),
-                request.unusedSubnets());
+                request.unusedSubnets(),
+                true);
         if (network.isBridge() && dataplane.isPresent()) {
             NetworkConflicts.checkSubnets(
                     network, dataplane.get().hostNetworks().dockersBridges());

@@ -1,5 +1,8 @@
 package io.panal.network.local;
 
+import io.panal.core.host.CreateNetwork;
+import io.panal.core.model.OptionKeys;
+import io.panal.core.text.Booleans;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,50 @@ public record NetworkRequest(
         this(name, options, labels, kind, subnets, Optional.empty());
     }
 
+    /// Reads the body of `POST /networks/create`. Its fields for the families of addresses come before the options
+    /// for them.
+    ///
+    /// @param defaults the daemon's options for bridges
+    static NetworkRequest of(CreateNetwork body, Map<String, String> defaults) throws InvalidNetworkException {
+        // A network that only stores settings for others has no driver, whatever the request says.
+        String driver = body.configOnly() ? LocalNetwork.NONE : body.driver().equals("bridge") ? "" : body.driver();
+        String name = body.name().strip();
+        String like = body.configFrom().map(CreateNetwork.Like::network).orElse("");
+        boolean takesDefaults = driver.isEmpty() && like.isEmpty() && !name.equals(GatewayNetwork.NAME);
+        Map<String, String> options = new TreeMap<>(takesDefaults ? defaults : Map.of());
+        options.putAll(body.options());
+        CreateNetwork.Kind kind = body.kind();
+        boolean ipv4 =
+                enabled(kind.enableIpv4(), options, OptionKeys.ENABLE_IPV4).orElse(true);
+        boolean ipv6 =
+                enabled(kind.enableIpv6(), options, OptionKeys.ENABLE_IPV6).orElse(false);
+        if (!ipv4 && !ipv6) {
+            throw InvalidNetworkException.invalid("IPv4 or IPv6 must be enabled");
+        }
+        return new NetworkRequest(
+                name,
+                body.options(),
+                body.labels(),
+                new Kind(kind.internal(), kind.attachable(), ipv6, !ipv4, driver, like, false),
+                body.ipam().map(CreateNetwork.Ipam::config).orElse(List.of()).stream()
+                        .filter(subnet -> !subnet.isEmpty())
+                        .map(subnet -> new Subnet(
+                                subnet.subnet(), subnet.ipRange(), subnet.gateway(), subnet.auxiliaryAddresses()))
+                        .toList(),
+                body.ipam().flatMap(CreateNetwork.Ipam::options));
+    }
+
+    private static Optional<Boolean> enabled(Optional<Boolean> field, Map<String, String> options, String key)
+            throws InvalidNetworkException {
+        String text = options.get(key);
+        if (field.isPresent() || text == null) {
+            return field;
+        }
+        return Optional.of(Booleans.parse(text)
+                .orElseThrow(
+                        () -> InvalidNetworkException.invalid("driver-opt \"%s\" is not a valid bool".formatted(key))));
+    }
+
     /// The IPv6 subnets of a network without IPv6. They have no effect, as in Docker.
     public List<Subnet> unusedSubnets() {
         return subnets.stream()
@@ -53,6 +100,16 @@ public record NetworkRequest(
         /// For a bridge network.
         public Kind(boolean internal, boolean attachable, boolean ipv6) {
             this(internal, attachable, ipv6, false, "", "", false);
+        }
+
+        /// Empty for a configuration network, whose options are checked when a network takes them.
+        Optional<OptionKeys> optionKeys() {
+            return switch (driver) {
+                case "" -> Optional.of(OptionKeys.BRIDGE);
+                case "macvlan" -> Optional.of(OptionKeys.MACVLAN);
+                case "ipvlan" -> Optional.of(OptionKeys.IPVLAN);
+                default -> Optional.empty();
+            };
         }
     }
 

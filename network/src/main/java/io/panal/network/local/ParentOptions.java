@@ -6,7 +6,7 @@ import io.panal.network.plan.ParentNetwork.Parent;
 import java.util.List;
 import java.util.Map;
 
-/// The options of Docker's drivers macvlan and ipvlan. Other options are stored, but have no effect.
+/// The options of Docker's drivers macvlan and ipvlan. `OptionKeys` decides about the others.
 ///
 /// @param isRoutedByHost whether the host routes the containers' packets (ipvlan modes l3 and l3s)
 record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost) {

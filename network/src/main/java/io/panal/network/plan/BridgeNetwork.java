@@ -2,6 +2,7 @@ package io.panal.network.plan;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 
 /// A bridge network of this host.
 ///
@@ -21,12 +22,40 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
                 : gateways.stream().map(Cidr::address).toList();
     }
 
+    /// Whether one of its families has this mode.
+    public boolean has(Mode mode) {
+        return traffic.ipv4().mode() == mode || traffic.ipv6().mode() == mode;
+    }
+
+    /// Docker's gateway modes.
+    public enum Mode {
+        /// The outside reaches only the host's published ports.
+        NAT,
+        /// As [#NAT], and the outside also reaches all ports at the containers' own addresses.
+        NAT_UNPROTECTED,
+        /// No address is translated. The outside reaches the published ports at the containers' own addresses.
+        ROUTED,
+        /// Only in an internal network: the containers and the host do not reach each other either.
+        ISOLATED
+    }
+
+    /// How the host connects one family of addresses to the outside.
+    ///
+    /// @param source of translated packets; empty for the address of the interface by which they leave
+    public record Gateway(Mode mode, Optional<InetAddress> source) {
+        public static final Gateway DEFAULT = new Gateway(Mode.NAT, Optional.empty());
+    }
+
     /// What the firewall allows.
     ///
     /// @param internal drops packets from and to the outside; containers reach only each other and the host
     /// @param betweenContainers whether containers can reach each other
     /// @param masquerade whether packets to the outside get the host's address
-    public record Traffic(boolean internal, boolean betweenContainers, boolean masquerade) {
-        public static final Traffic DEFAULT = new Traffic(false, true, true);
+    public record Traffic(boolean internal, boolean betweenContainers, boolean masquerade, Gateway ipv4, Gateway ipv6) {
+        public static final Traffic DEFAULT = new Traffic(false, true, true, Gateway.DEFAULT, Gateway.DEFAULT);
+
+        public Gateway gateway(boolean ofIpv6) {
+            return ofIpv6 ? ipv6 : ipv4;
+        }
     }
 }

@@ -26,9 +26,10 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
                 .findFirst();
     }
 
-    /// The key of a task's host port.
+    /// The key of a task's host port; empty also if it needs no port of this node.
     public static Optional<HostPortKey> of(TaskNetwork.HostPort port) {
-        return of(port.protocol(), port.publishedPort(), port.address());
+        return of(port.protocol(), port.publishedPort(), port.address())
+                .filter(key -> key.port() != TaskNetwork.HostPort.ROUTED);
     }
 
     public boolean hasAddress() {

@@ -82,6 +82,14 @@ public record TaskEndpoint(
         return Stream.concat(Stream.of(address), moreAddresses.stream()).toList();
     }
 
+    /// The first address of a family that is not link-local.
+    public Optional<InetAddress> routableAddress(boolean ipv6) {
+        return addresses().stream()
+                .filter(own -> own.isIpv6() == ipv6 && !own.address().isLinkLocalAddress())
+                .map(Cidr::address)
+                .findFirst();
+    }
+
     /// The interface to create, with the user's MAC or one that is derived from the address.
     public Links.NamespaceLink link() {
         String chosen = local.map(Local::mac).orElse("");

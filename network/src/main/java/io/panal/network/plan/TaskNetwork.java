@@ -121,11 +121,20 @@ public record TaskNetwork(
     }
 
     /// @param protocol `tcp` or `udp`
+    /// @param publishedPort [#ROUTED] if this node needs no port for it
     /// @param address of this node; empty for all addresses
     public record HostPort(String protocol, int publishedPort, int targetPort, String address) {
+        /// For a port that is open only at the task's own addresses ([BridgeNetwork.Mode#ROUTED]).
+        public static final int ROUTED = -1;
+
         /// A port on all addresses of this node.
         public HostPort(String protocol, int publishedPort, int targetPort) {
             this(protocol, publishedPort, targetPort, "");
+        }
+
+        /// Whether it is published for clients of a family.
+        public boolean isFor(boolean ipv6) {
+            return address.isEmpty() || address.contains(":") == ipv6;
         }
     }
 

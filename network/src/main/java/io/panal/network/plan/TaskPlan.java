@@ -1,7 +1,6 @@
 package io.panal.network.plan;
 
 import java.net.Inet4Address;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -206,21 +205,18 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     public Optional<InetAddress> hostPortAddress() {
         return gatewayAddress
                 .map(Cidr::address)
-                .or(() -> defaultRouteEndpoint(false, onBridges())
+                .or(() -> bridgeToOutside(false)
                         .map(endpoint -> endpoint.address().address()))
-                .or(() -> defaultRouteEndpoint(true, onBridges())
-                        .flatMap(endpoint -> endpoint.addresses().stream()
-                                .map(Cidr::address)
-                                .filter(own -> own instanceof Inet6Address && !own.isLinkLocalAddress())
-                                .findFirst()))
+                .or(() -> bridgeToOutside(true).flatMap(endpoint -> endpoint.routableAddress(true)))
                 .or(() -> endpoints.stream()
                         .filter(endpoint -> endpoint.local().isEmpty())
                         .map(endpoint -> endpoint.address().address())
                         .findFirst());
     }
 
-    private Stream<TaskEndpoint> onBridges() {
-        return endpoints.stream().filter(endpoint -> !endpoint.isOnParent());
+    /// The endpoint on a bridge of this host by which published ports of a family are reached.
+    public Optional<TaskEndpoint> bridgeToOutside(boolean ipv6) {
+        return defaultRouteEndpoint(ipv6, endpoints.stream().filter(endpoint -> !endpoint.isOnParent()));
     }
 
     public List<HostPortKey> hostPortKeys() {

@@ -3,6 +3,8 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
@@ -14,11 +16,15 @@ import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,16 +32,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Bridge networks of one host, on the real kernel: `app` and `side` have default options, `inner` is internal, and
 /// `apart` isolates its containers from each other.
 class BridgeTest {
     private static final BridgeNetwork APP = bridge("app", "10.20.0.1/24", BridgeNetwork.Traffic.DEFAULT);
     private static final BridgeNetwork SIDE = bridge("side", "10.21.0.1/24", BridgeNetwork.Traffic.DEFAULT);
-    private static final BridgeNetwork INNER =
-            bridge("inner", "10.22.0.1/24", new BridgeNetwork.Traffic(true, true, true));
-    private static final BridgeNetwork APART =
-            bridge("apart", "10.23.0.1/24", new BridgeNetwork.Traffic(false, false, true));
+    private static final BridgeNetwork INNER = bridge(
+            "inner",
+            "10.22.0.1/24",
+            new BridgeNetwork.Traffic(true, true, true, BridgeNetwork.Gateway.DEFAULT, BridgeNetwork.Gateway.DEFAULT));
+    private static final BridgeNetwork APART = bridge(
+            "apart",
+            "10.23.0.1/24",
+            new BridgeNetwork.Traffic(
+                    false, false, true, BridgeNetwork.Gateway.DEFAULT, BridgeNetwork.Gateway.DEFAULT));
     private static final List<BridgeNetwork> ALL = List.of(APP, SIDE, INNER, APART);
 
     private Hosts hosts;
@@ -143,6 +155,149 @@ class BridgeTest {
     private static NetworkRequest request(
             String name, Map<String, String> options, List<NetworkRequest.Subnet> subnets) {
         return new NetworkRequest(name, options, Map.of(), new NetworkRequest.Kind(false, false, false), subnets);
+    }
+
+    /// Creates a network with the subnets `10.N.0.0/24` and `fd00:N::/64`, to which the client has routes.
+    ///
+    /// @param options `KEY=VALUE`, without the keys' beginning `com.docker.network.`
+    private static LocalNetwork create(LocalNetworks networks, int number, boolean isInternal, String... options)
+            throws IOException {
+        Map<String, String> all = Stream.of(options)
+                .map(option -> option.split("="))
+                .collect(Collectors.toMap(parts -> "com.docker.network." + parts[0], parts -> parts[1]));
+        var four = new NetworkRequest.Subnet("10.%d.0.0/24".formatted(number), "", "", Map.of());
+        var six = new NetworkRequest.Subnet("fd00:%d::/64".formatted(number), "", "", Map.of());
+        Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", four.subnet(), "via", Hosts.address(1));
+        Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", six.subnet(), "via", Hosts.address6(1));
+        var kind = new NetworkRequest.Kind(isInternal, false, true);
+        return networks.create(new NetworkRequest("net" + number, all, Map.of(), kind, List.of(four, six)));
+    }
+
+    /// Starts a container that listens on the ports 80 and 81, with `-p 8001:80` if it is to publish.
+    private NetworkNamespace run(LocalNetwork network, int last, boolean publishes) throws IOException {
+        List<String> addresses = network.subnets().stream()
+                .map(subnet -> subnet.cidr().replaceFirst("0?/", last + "/"))
+                .toList();
+        var attachment =
+                new TaskNetwork.Attachment(network.id(), addresses.getFirst(), List.of(), addresses.subList(1, 2));
+        List<TaskNetwork.HostPort> ports =
+                publishes ? List.of(network.published(new TaskNetwork.HostPort("tcp", 8001, 80))) : List.of();
+        Sandbox sandbox = dataplane.attach(container(network.name() + "-" + last, ports, attachment));
+        var namespace = new NetworkNamespace(sandbox.namespace());
+        hosts.serve(namespace, "web", 80);
+        hosts.serve(namespace, "web", 81);
+        return namespace;
+    }
+
+    /// A slow host makes the answer wrong only in favour of closed ports.
+    private static boolean isClosed(NetworkNamespace from, String address, int port) throws IOException {
+        try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
+            socket.connect(new InetSocketAddress(address, port), 200);
+            return false;
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    @Test
+    void anIsolatedNetworkDoesNotReachTheHost(@TempDir Path directory) throws IOException {
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        LocalNetwork four = create(networks, 31, true, "bridge.gateway_mode_ipv4=isolated");
+        LocalNetwork six = create(networks, 32, true, "bridge.gateway_mode_ipv6=isolated");
+        NetworkNamespace inFour = run(four, 2, false);
+        NetworkNamespace inSix = run(six, 2, false);
+        hosts.serve(Hosts.host(1), "host", 80);
+
+        assertThat(hosts.fetch(run(four, 3, false), "10.31.0.2", 80)).isEqualTo("web 10.31.0.3");
+        assertThat(hosts.fetch(run(six, 3, false), "fd00:32::2", 80)).startsWith("web");
+        assertThat(hosts.fetch(inFour, "fd00:31::1", 80)).startsWith("host");
+        assertThat(hosts.fetch(inSix, "10.32.0.1", 80)).startsWith("host");
+        assertThat(isClosed(inFour, "10.31.0.1", 80)).isTrue();
+        assertThat(isClosed(inSix, "fd00:32::1", 80)).isTrue();
+        assertThat(isClosed(Hosts.host(1), "10.31.0.2", 80)).isTrue();
+    }
+
+    @Test
+    void aRoutedNetworkOpensPublishedPortsAtTheContainerAndNotAtTheHost(@TempDir Path directory) throws IOException {
+        Hosts.in(1, "sh", "-c", "iptables -P FORWARD DROP; ip6tables -P FORWARD DROP");
+        Files.writeString(hosts.runDirectory(1).resolve("open-firewall"), "");
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        LocalNetwork routed =
+                create(networks, 31, false, "bridge.gateway_mode_ipv4=routed", "bridge.gateway_mode_ipv6=routed");
+        NetworkNamespace web = run(routed, 2, true);
+        run(routed, 3, true);
+        var _ = dataplane.examine(true);
+        hosts.serve(Hosts.client(), "outside", 80);
+
+        assertThat(hosts.fetch(Hosts.client(), "10.31.0.2", 80)).isEqualTo("web " + Hosts.CLIENT);
+        assertThat(hosts.fetch(Hosts.client(), "fd00:31::3", 80)).isEqualTo("web " + Hosts.CLIENT6);
+        assertThat(hosts.fetch(web, Hosts.CLIENT, 80)).isEqualTo("outside 10.31.0.2");
+        assertThat(hosts.fetch(web, Hosts.CLIENT6, 80)).isEqualTo("outside fd00:31:0:0:0:0:0:2");
+        assertThat(isClosed(Hosts.client(), "10.31.0.2", 81)).isTrue();
+        assertThat(isClosed(Hosts.client(), "fd00:31::2", 81)).isTrue();
+        assertThat(isClosed(Hosts.client(), Hosts.address(1), 8001)).isTrue();
+        assertThat(isClosed(Hosts.host(1), "127.0.0.1", 8001)).isTrue();
+        assertThat(dataplane.examine(false)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "IPv6 is routed: {0}")
+    @ValueSource(booleans = {false, true})
+    void theHostsPortServesOnlyTheFamilyThatIsNotRouted(boolean ipv6, @TempDir Path directory) throws IOException {
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        run(create(networks, 31, false, "bridge.gateway_mode_ipv%d=routed".formatted(ipv6 ? 6 : 4)), 2, true);
+
+        assertThat(hosts.fetch(Hosts.client(), ipv6 ? Hosts.address(1) : Hosts.address6(1), 8001))
+                .isEqualTo("web " + (ipv6 ? Hosts.CLIENT : Hosts.CLIENT6));
+        assertThat(hosts.fetch(Hosts.client(), ipv6 ? "fd00:31::2" : "10.31.0.2", 80))
+                .startsWith("web");
+        assertThat(isClosed(Hosts.client(), ipv6 ? Hosts.address6(1) : Hosts.address(1), 8001))
+                .isTrue();
+        assertThat(isClosed(Hosts.client(), ipv6 ? "10.31.0.2" : "fd00:31::2", 80))
+                .isTrue();
+    }
+
+    @Test
+    void anUnprotectedNetworkIsOpenToTheOutsideButNotToOtherNetworks(@TempDir Path directory) throws IOException {
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        run(create(networks, 31, false, "bridge.gateway_mode_ipv4=nat-unprotected"), 2, true);
+        NetworkNamespace other = run(create(networks, 32, false), 2, false);
+
+        assertThat(hosts.fetch(Hosts.client(), "10.31.0.2", 81)).isEqualTo("web " + Hosts.CLIENT);
+        assertThat(hosts.fetch(other, Hosts.address(1), 8001)).startsWith("web");
+        assertThat(isClosed(other, "10.31.0.2", 81)).isTrue();
+        assertThat(isClosed(Hosts.client(), "fd00:31::2", 81)).isTrue();
+    }
+
+    @Test
+    void packetsLeaveWithTheAddressOfTheHostThatTheNetworkNames(@TempDir Path directory) throws IOException {
+        Hosts.in(1, "ip", "address", "add", "192.168.66.77/24", "dev", "eth0");
+        Hosts.in(1, "ip", "address", "add", "2001:db8::77/64", "dev", "eth0", "nodad", "preferred_lft", "0");
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        LocalNetwork network = create(networks, 31, false, "host_ipv4=192.168.66.77", "host_ipv6=2001:db8::77");
+        NetworkNamespace web = run(network, 2, false);
+        hosts.serve(Hosts.client(), "outside", 80);
+
+        assertThat(hosts.fetch(web, Hosts.CLIENT, 80)).isEqualTo("outside 192.168.66.77");
+        assertThat(hosts.fetch(web, Hosts.CLIENT6, 80)).isEqualTo("outside 2001:db8:0:0:0:0:0:77");
+    }
+
+    /// That release stored any option, and acted on none of these.
+    @Test
+    void aNetworkOfTheFirstReleaseKeepsItsTraffic(@TempDir Path directory) throws IOException {
+        LocalNetwork made = create(LocalNetworks.withoutDataplane(directory), 31, false);
+        var file = new DurableFile(directory.resolve(made.id() + ".json"));
+        var stored = (ObjectNode) Codec.JSON.parse(file.load().orElseThrow());
+        assertThat(stored.remove("HasGatewayOptions")).isNotNull();
+        stored.putObject("Options")
+                .put("com.docker.network.bridge.gateway_mode_ipv4", "routed")
+                .put("com.docker.network.bridge.gateway_mode_ipv6", "odd")
+                .put("com.docker.network.bridge.inhibit_ipv4", "true");
+        file.save(Codec.JSON.write(stored));
+
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+        run(networks.find("net31").orElseThrow(), 2, true);
+
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
     }
 
     private boolean canReach(NetworkNamespace from, String address) {

@@ -26,7 +26,8 @@ class LocalLeasesTest {
                 Map.of(),
                 List.of(new LocalNetwork.Subnet(cidr, range, gateway, true, requested)),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                true);
     }
 
     private static RequestedAddresses at(String address) {

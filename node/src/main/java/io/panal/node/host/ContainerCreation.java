@@ -27,6 +27,7 @@ import io.panal.core.host.EndpointConfig;
 import io.panal.core.host.HostConfig;
 import io.panal.core.host.Resources;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.OptionKeys;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.network.dataplane.HostGateway;
@@ -157,6 +158,7 @@ public final class ContainerCreation {
                     details.origin());
             List<String> warnings = new ArrayList<>(UnsupportedCombinations.warnings(details.hostConfig()));
             warnings.addAll(UnsupportedCombinations.unweighted(body.hostConfig(), weights));
+            details.networks().values().forEach(own -> warnings.addAll(OptionKeys.ENDPOINT.warnings(own.driverOpts())));
             return new Created(containers.create(plan), warnings);
         } catch (IOException refused) {
             mounts.discard(containers.list());

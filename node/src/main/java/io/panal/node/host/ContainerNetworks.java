@@ -267,26 +267,27 @@ public final class ContainerNetworks {
 
     /// The host's address for published ports that name none; empty text for all addresses.
     ///
-    /// @return empty if no port can be published, because no network leads outside
+    /// @return empty if the host publishes no port, because no network leads outside or that network is routed
     public Optional<String> publishedOn(ContainerDetails details) {
-        boolean isOfSwarm = details.endpoints().stream()
+        Optional<LocalNetwork> network = published(details.endpoints());
+        return network.isPresent()
+                ? network.get().publishedOn()
+                : Optional.of("").filter(_ -> isOfSwarm(details));
+    }
+
+    private boolean isOfSwarm(ContainerDetails details) {
+        return details.endpoints().stream()
                 .anyMatch(endpoint -> local.find(endpoint.network()).isEmpty());
-        return published(details.endpoints())
-                .map(LocalNetwork::publishedOn)
-                .or(() -> isOfSwarm ? Optional.of("") : Optional.empty());
     }
 
     /// Without a network that leads outside, published ports have no target.
     private List<TaskNetwork.HostPort> ports(ContainerDetails details) throws IOException {
-        Optional<String> usual = publishedOn(details);
-        if (usual.isEmpty()) {
-            return List.of();
+        Optional<LocalNetwork> network = published(details.endpoints());
+        if (network.isEmpty()) {
+            return isOfSwarm(details) ? HostPortChoice.ports(details) : List.of();
         }
         return HostPortChoice.ports(details).stream()
-                .map(port -> port.address().isEmpty()
-                        ? new TaskNetwork.HostPort(
-                                port.protocol(), port.publishedPort(), port.targetPort(), usual.get())
-                        : port)
+                .map(network.get()::published)
                 .toList();
     }
 

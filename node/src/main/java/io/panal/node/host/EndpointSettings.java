@@ -1,7 +1,8 @@
 package io.panal.node.host;
 
-import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.EndpointConfig;
+import io.panal.network.local.EndpointOptions;
+import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.RequestedAddresses;
 import io.panal.network.plan.TaskNetwork;
@@ -24,8 +25,8 @@ public record EndpointSettings(String network, EndpointConfig asked) {
                 .orElse(new RequestedAddresses("", "", List.of()));
     }
 
-    /// @throws ContainersException never for stored settings, because they were checked before
-    EndpointOptions options() throws ContainersException {
+    /// @throws InvalidNetworkException never for stored settings, because they were checked before
+    EndpointOptions options() throws InvalidNetworkException {
         return EndpointOptions.of(asked.driverOpts());
     }
 

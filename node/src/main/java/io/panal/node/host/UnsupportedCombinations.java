@@ -7,6 +7,8 @@ import io.panal.core.host.ContainerConfig;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.EndpointConfig;
 import io.panal.core.host.HostConfig;
+import io.panal.network.local.EndpointOptions;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ public final class UnsupportedCombinations {
 
     /// @throws ContainersException naming the option
     /// @throws ContainersException for an unknown stop signal
-    static void refuse(CreateContainer body) throws ContainersException {
+    static void refuse(CreateContainer body) throws IOException {
         HostConfig host = body.hostConfig();
         String network = host.namespaces().networkMode();
         boolean isNamed = !body.config().hostname().isEmpty();

@@ -78,6 +78,11 @@ class ContainerNetworksTest extends OnOneEngine {
             -d macvlan -o parent=lo o  | loopback interface is not a valid macvlan parent link
             -d macvlan -o macvlan_mode=odd o | requested macvlan mode 'odd' is not valid
             -d ipvlan -o ipvlan_flag=odd o   | requested ipvlan flag 'odd' is not valid
+            -o com.docker.network.bridge.gateway_mode_ipv4=isolated o | can only be used for an internal network
+            -o com.docker.network.bridge.gateway_mode_ipv6=odd o      | unknown gateway mode odd
+            -o com.docker.network.host_ipv4=fd00::1 o                 | not an IPv4 address
+            -o com.docker.network.bridge.inhibit_ipv4=true o          | bridge.inhibit_ipv4 is not supported
+            -d macvlan -o com.docker.network.advertise_addr_ms=200 o  | advertise_addr_ms is not supported
             """)
     void aNetworkWithUnsupportedOptionsIsRefused(String words, String message) throws Exception {
         var command = new ArrayList<>(List.of("network", "create"));

@@ -72,7 +72,7 @@ class SdkCallsTest extends OnOneEngine {
         assertThat(ask("POST", "/containers/create", body.formatted("\"Volumes\":{\"/data\":{}},")))
                 .contains(" 404 ", "other");
         assertThat(ask("POST", "/containers/create?name=" + NAME, body.formatted("")))
-                .contains(" 201 ");
+                .contains(" 201 ", "org.example.colour is ignored");
 
         assertThat(ask("GET", "/containers/%s/json".formatted(NAME), ""))
                 .contains("\"Isolation\":\"default\"", "\"UsernsMode\":\"host\"", "\"VolumeDriver\":\"other\"")
@@ -80,6 +80,17 @@ class SdkCallsTest extends OnOneEngine {
         assertThat(ask("GET", "/containers/%s/archive?path=/etc/resolv.conf".formatted(NAME), ""))
                 .as("before the first start")
                 .contains(" 200 ");
+    }
+
+    @Test
+    void anOptionEnablesIpv6AndUnknownOptionsGetAWarning() throws Exception {
+        String made = ask("POST", "/networks/create", """
+                {"Name":"six","Options":{"com.docker.network.enable_ipv6":"true","a":"1"},"IPAM":{"Options":{"b":"2"}}}""");
+        String shown = ask("GET", "/networks/six", "");
+        host.docker.run("network", "rm", "six");
+
+        assertThat(made).contains(" 201 ", "a is ignored", "b is ignored").doesNotContain("enable_ipv6");
+        assertThat(shown).contains("\"EnableIPv6\":true", "::/64");
     }
 
     @Test

@@ -119,7 +119,7 @@ final class NetworkChecks {
             Optional<Answer> refusal = switch (option.getKey()) {
                 case MTU -> mtu(value, spec);
                 case Pools.VXLAN_OPTION -> vxlanId(value, view);
-                // Other options are stored and returned, but not checked, as in Docker.
+                // `OptionKeys` has decided about the others.
                 case String _ -> Optional.empty();
             };
             if (refusal.isPresent()) {

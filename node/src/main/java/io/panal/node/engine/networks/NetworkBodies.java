@@ -1,20 +1,21 @@
 package io.panal.node.engine.networks;
 
 import io.panal.core.host.CreateNetwork;
+import io.panal.core.model.OptionKeys;
 import io.panal.http.HttpRefusal;
-import io.panal.network.local.LocalNetwork;
-import io.panal.network.local.NetworkRequest;
 import java.util.List;
 
-/// Reads the body of `POST /networks/create` for a network of this host.
+/// Checks the body of `POST /networks/create`.
 final class NetworkBodies {
     private static final List<String> NONE_TO_MAKE = List.of("host", "null");
     private static final List<String> OF_HOST = List.of("macvlan", "ipvlan");
 
     private NetworkBodies() {}
 
+    /// Checks what a network of this host cannot have.
+    ///
     /// @throws HttpRefusal with dockerd's message
-    static NetworkRequest own(CreateNetwork body) throws HttpRefusal {
+    static void refuseOnHost(CreateNetwork body) throws HttpRefusal {
         refuseOtherDrivers(body.configOnly() ? "" : body.driver());
         if (body.kind().ingress()) {
             throw new HttpRefusal(403, "Ingress network can only be global scope network");
@@ -23,31 +24,12 @@ final class NetworkBodies {
         if (!ipam.isEmpty() && !ipam.equals("default")) {
             throw new HttpRefusal(404, "plugin \"%s\" not found".formatted(ipam));
         }
-        String like = body.configFrom().map(CreateNetwork.Like::network).orElse("");
-        return new NetworkRequest(
-                body.name().strip(),
-                body.options(),
-                body.labels(),
-                new NetworkRequest.Kind(
-                        body.kind().internal(),
-                        body.kind().attachable(),
-                        body.kind().enableIpv6().orElse(false),
-                        !body.kind().enableIpv4().orElse(true),
-                        driver(body),
-                        like,
-                        false),
-                body.ipam().map(CreateNetwork.Ipam::config).orElse(List.of()).stream()
-                        .filter(subnet -> !subnet.isEmpty())
-                        .map(subnet -> new NetworkRequest.Subnet(
-                                subnet.subnet(), subnet.ipRange(), subnet.gateway(), subnet.auxiliaryAddresses()))
-                        .toList(),
-                body.ipam().flatMap(CreateNetwork.Ipam::options));
     }
 
     /// Checks the options that networks of this host and of the swarm have in common.
     static void refuseUnsupported(CreateNetwork body) throws HttpRefusal {
         boolean hasIpv4 = body.kind().enableIpv4().orElse(true);
-        if (!hasIpv4 && !body.kind().enableIpv6().orElse(false)) {
+        if (!hasIpv4 && !body.kind().enableIpv6().orElse(body.options().containsKey(OptionKeys.ENABLE_IPV6))) {
             throw new HttpRefusal(400, "IPv4 or IPv6 must be enabled");
         }
         if (!hasIpv4 && body.driver().equals("overlay")) {
@@ -58,12 +40,6 @@ final class NetworkBodies {
                     403,
                     "configuration network can only contain network specific fields. Network operator fields like [ ingress | internal | attachable | scope ] are not supported.");
         }
-    }
-
-    /// Empty for a bridge. A network that only stores settings for others (`ConfigOnly`) has no driver, whatever
-    /// the request says.
-    private static String driver(CreateNetwork body) {
-        return body.configOnly() ? LocalNetwork.NONE : body.driver().equals("bridge") ? "" : body.driver();
     }
 
     private static void refuseOtherDrivers(String driver) throws HttpRefusal {

@@ -260,7 +260,8 @@ public final class NetworkCalls {
     }
 
     private void createHere(Call call, HostRequests.Read<CreateNetwork> read) throws IOException {
-        NetworkRequest request = NetworkBodies.own(read.body());
+        NetworkBodies.refuseOnHost(read.body());
+        NetworkRequest request = local.request(read.body());
         Optional<View> view = view();
         if (view.isPresent() && view.get().networkNamed(request.name()).isPresent()) {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(request.name()));
@@ -270,8 +271,7 @@ public final class NetworkCalls {
         ObjectNode node = JsonBodies.object();
         node.put("Id", made.id());
         List<String> warnings = new ArrayList<>(read.warnings());
-        made.unusedSubnets()
-                .forEach(unused -> warnings.add("Subnet %s is ignored: add --ipv6.".formatted(unused.subnet())));
+        warnings.addAll(made.warnings());
         node.put("Warning", String.join(" ", warnings));
         JsonBodies.json(call, 201, node);
     }

@@ -1,4 +1,4 @@
-package io.panal.node.host;
+package io.panal.network.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

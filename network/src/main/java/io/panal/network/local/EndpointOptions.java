@@ -1,6 +1,5 @@
-package io.panal.node.host;
+package io.panal.network.local;
 
-import io.panal.containers.plan.ContainersException;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +19,8 @@ public record EndpointOptions(String device, Map<String, String> settings) {
     private static final Pattern DEVICE = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
     private static final Pattern SETTING = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 
-    /// @throws ContainersException for an unreadable option
-    public static EndpointOptions of(Map<String, String> asked) throws ContainersException {
+    /// @throws InvalidNetworkException for an unreadable option
+    public static EndpointOptions of(Map<String, String> asked) throws InvalidNetworkException {
         String device = "";
         Map<String, String> settings = new TreeMap<>();
         for (Map.Entry<String, String> option : asked.entrySet()) {
@@ -29,14 +28,14 @@ public record EndpointOptions(String device, Map<String, String> settings) {
                 case BEGIN + "ifname" -> {
                     device = option.getValue();
                     if (!DEVICE.matcher(device).matches() || device.equals("lo")) {
-                        throw ContainersException.invalid("invalid interface name: " + device);
+                        throw InvalidNetworkException.invalid("invalid interface name: " + device);
                     }
                 }
                 case BEGIN + "sysctls" -> {
                     for (String each : option.getValue().split(",", -1)) {
                         Matcher parts = SETTING.matcher(each);
                         if (!parts.matches()) {
-                            throw ContainersException.invalid(
+                            throw InvalidNetworkException.invalid(
                                     "invalid endpoint sysctl setting: %s: use the form net.ipv4.conf.IFNAME.log_martians=1"
                                             .formatted(each));
                         }
@@ -46,7 +45,7 @@ public record EndpointOptions(String device, Map<String, String> settings) {
                     }
                 }
                 default -> {
-                    // Other options are stored and shown, but have no effect, as in Docker.
+                    // Other options have no effect, as in Docker; `OptionKeys` warns of them.
                 }
             }
         }
@@ -56,7 +55,7 @@ public record EndpointOptions(String device, Map<String, String> settings) {
     /// Applies the settings to an interface.
     ///
     /// @param namespace path of the interface's network namespace
-    void apply(Path namespace, String name) throws IOException {
+    public void apply(Path namespace, String name) throws IOException {
         if (settings.isEmpty()) {
             return;
         }
@@ -64,7 +63,7 @@ public record EndpointOptions(String device, Map<String, String> settings) {
             for (Map.Entry<String, String> setting : settings.entrySet()) {
                 Path file = Path.of("/proc/sys/net", setting.getKey().replace("IFNAME", name));
                 if (!Files.exists(file)) {
-                    throw ContainersException.invalid("this kernel has no setting %s".formatted(file));
+                    throw InvalidNetworkException.invalid("this kernel has no setting %s".formatted(file));
                 }
                 Files.writeString(file, setting.getValue());
             }

@@ -1,0 +1,145 @@
+package io.panal.core.model;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The keys that Docker 28.5 honours in each map of network options, and what Panal does with them.
+///
+/// A key has the fates of a field (docs/decisions/unknown-fields.md). Keys that are not listed here are stored and
+/// shown, and get a warning. Only requests are checked, never what is stored.
+public enum OptionKeys {
+    BRIDGE("the bridge driver"),
+    OVERLAY("the overlay driver"),
+    MACVLAN("the macvlan driver"),
+    IPVLAN("the ipvlan driver"),
+    IPAM_OF_HOST("IPAM of a local network"),
+    IPAM_OF_SWARM("IPAM of a swarm network"),
+    ENDPOINT("a container's endpoint"),
+    ATTACHMENT("a service's attachment");
+
+    public static final String ENABLE_IPV4 = "com.docker.network.enable_ipv4";
+    public static final String ENABLE_IPV6 = "com.docker.network.enable_ipv6";
+
+    private static final String DOCKER = "com.docker.network.";
+    private static final int WARNINGS_MAX = 20;
+    private static final int KEY_CHARACTERS_MAX = 200;
+    private static final List<String> FALSE = List.of("false", "0", "f", "F", "FALSE", "False");
+
+    private final String owner;
+
+    OptionKeys(String owner) {
+        this.owner = owner;
+    }
+
+    /// A key that Docker honours.
+    public sealed interface Key {
+        String name();
+
+        record Honoured(String name) implements Key {}
+
+        /// @param instead what to do, as the rest of a sentence
+        /// @param usual values that ask for what Panal does anyway, and are accepted
+        record Refused(String name, String instead, List<String> usual) implements Key {}
+    }
+
+    /// What takes the options, as the subject of a sentence.
+    public String owner() {
+        return owner;
+    }
+
+    public List<Key> keys() {
+        return switch (this) {
+            case BRIDGE -> joined(bridge(), families(), announcements());
+            // `dsr` lets tasks see their callers' addresses, which they always do.
+            case OVERLAY ->
+                joined(
+                        honoured("", Network.ENCRYPTED, "dsr"),
+                        honoured(DOCKER, "driver.mtu", "driver.overlay.vxlanid_list"),
+                        announcements());
+            case MACVLAN -> joined(honoured("", "parent", "macvlan_mode"), families(), announcements());
+            case IPVLAN -> joined(honoured("", "parent", "ipvlan_mode", "ipvlan_flag"), families(), announcements());
+            case IPAM_OF_HOST -> List.of();
+            case IPAM_OF_SWARM ->
+                List.of(refused("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
+            case ENDPOINT -> honoured(DOCKER, "endpoint.ifname", "endpoint.sysctls");
+            case ATTACHMENT ->
+                List.of(
+                        refused("endpoint.ifname", "Panal names the interfaces of tasks; leave it out"),
+                        refused("endpoint.sysctls", "use the service's --sysctl with the interface's name"));
+        };
+    }
+
+    private static List<Key> bridge() {
+        return joined(
+                honoured(DOCKER + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
+                honoured(DOCKER, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
+                honoured(DOCKER, "driver.mtu"),
+                List.of(
+                        new Key.Refused(
+                                DOCKER + "bridge.inhibit_ipv4",
+                                "the bridge always has the gateway's address; for another router use a macvlan network",
+                                FALSE),
+                        new Key.Refused(
+                                DOCKER + "bridge.default_bridge",
+                                "the default network is always the network bridge; leave it out",
+                                FALSE),
+                        refused("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
+                        refused(
+                                "container_iface_prefix",
+                                "name a container's interface with the driver option " + DOCKER + "endpoint.ifname",
+                                "eth")));
+    }
+
+    private static List<Key> families() {
+        return honoured("", ENABLE_IPV4, ENABLE_IPV6);
+    }
+
+    private static List<Key> announcements() {
+        String instead = "Panal does not announce a container's addresses; leave it out";
+        return List.of(refused("advertise_addr_nmsgs", instead, "0"), refused("advertise_addr_ms", instead));
+    }
+
+    private static List<Key> honoured(String prefix, String... names) {
+        return Stream.of(names)
+                .<Key>map(name -> new Key.Honoured(prefix + name))
+                .toList();
+    }
+
+    private static Key refused(String name, String instead, String... usual) {
+        return new Key.Refused(DOCKER + name, instead, List.of(usual));
+    }
+
+    @SafeVarargs
+    @SuppressWarnings("varargs")
+    private static List<Key> joined(List<Key>... parts) {
+        return Stream.of(parts).flatMap(List::stream).toList();
+    }
+
+    /// The error message for the first option that Docker honours and Panal does not. Empty values are accepted.
+    public Optional<String> refusal(Map<String, String> options) {
+        for (Key key : keys()) {
+            String value = options.getOrDefault(key.name(), "");
+            if (key instanceof Key.Refused(String name, String instead, List<String> usual)
+                    && !value.isEmpty()
+                    && !usual.contains(value)) {
+                return Optional.of("option %s is not supported: %s".formatted(name, instead));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// A sentence for each option that has no effect, in Docker too.
+    public List<String> warnings(Map<String, String> options) {
+        List<String> known = keys().stream().map(Key::name).toList();
+        return new TreeMap<>(options)
+                .keySet().stream()
+                        .filter(key -> !known.contains(key))
+                        .limit(WARNINGS_MAX)
+                        .map(key -> key.substring(0, Math.min(key.length(), KEY_CHARACTERS_MAX)))
+                        .map(key -> "%s is ignored: %s has no such option.".formatted(key, owner))
+                        .toList();
+    }
+}

@@ -1,0 +1,141 @@
+package io.panal.network.dataplane;
+
+import static io.panal.kernel.netfilter.Expression.FIRST;
+import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.incoming;
+import static io.panal.kernel.netfilter.Expression.isFamily;
+import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.outgoing;
+
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netfilter.Protocol;
+import io.panal.network.plan.BridgeNetwork;
+import io.panal.network.plan.HostPortKey;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The rules of the host's table for the bridge networks of this host, after those of [HostRules] in their chains.
+final class BridgeRules {
+    private static final byte ICMP = 1;
+    private static final byte ICMP6 = 58;
+
+    private BridgeRules() {}
+
+    static void add(Nftables table, HostTable.ContainerNetworks networks) {
+        boolean guardsHost = !networks.routed().closed().isEmpty()
+                || networks.bridges().stream().anyMatch(bridge -> bridge.has(BridgeNetwork.Mode.ISOLATED));
+        if (guardsHost) {
+            table.chain("received", "filter", Nftables.Hook.INPUT, 0);
+            table.chain("sent", "filter", Nftables.Hook.OUTPUT, 0);
+        }
+        // These come first, because later rules accept packets from any interface.
+        networks.bridges().stream()
+                .filter(bridge -> bridge.traffic().internal())
+                .forEach(bridge -> addInternal(table, bridge));
+        for (BridgeNetwork bridge : networks.bridges()) {
+            for (boolean ipv6 : List.of(false, true)) {
+                addMode(table, bridge, ipv6, networks);
+                addSource(table, bridge, ipv6);
+            }
+            // With br_netfilter, this hook also sees packets between two ports of the bridge.
+            Expression[] filtered =
+                    bridge.traffic().betweenContainers() ? entering(bridge) : outgoing(true, bridge.device());
+            table.rule("forwarded", all(filtered, HostRules.dropUnpublished()));
+        }
+        networks.routed().closed().forEach(closed -> addClosed(table, closed));
+    }
+
+    private static void addInternal(Nftables table, BridgeNetwork bridge) {
+        table.rule("forwarded", all(entering(bridge), one(Expression.drop())));
+        table.rule("forwarded", all(leaving(bridge), one(Expression.drop())));
+    }
+
+    private static void addMode(
+            Nftables table, BridgeNetwork bridge, boolean ipv6, HostTable.ContainerNetworks networks) {
+        Expression[] in = all(isIn(ipv6), entering(bridge));
+        switch (bridge.traffic().gateway(ipv6).mode()) {
+            case NAT -> {}
+            case NAT_UNPROTECTED -> {
+                // Containers of other networks still reach only published ports, as in Docker.
+                for (String other : Stream.concat(networks.devices().stream(), Stream.of(HostTable.INGRESS))
+                        .filter(device -> !device.equals(bridge.device()))
+                        .toList()) {
+                    table.rule("forwarded", all(in, incoming(true, other), HostRules.dropUnpublished()));
+                }
+                table.rule("forwarded", all(in, one(Expression.accept())));
+            }
+            case ROUTED -> {
+                Expression isIcmp = Expression.equal(FIRST, new byte[] {ipv6 ? ICMP6 : ICMP});
+                table.rule(
+                        "forwarded",
+                        all(in, one(Expression.load(Expression.Meta.PROTOCOL, FIRST), isIcmp, Expression.accept())));
+                for (HostPortKey port : networks.routed().open()) {
+                    InetAddress address = InetAddress.ofLiteral(port.address());
+                    if (bridge.gateways().stream().anyMatch(own -> own.isIpv6() == ipv6 && own.contains(address))) {
+                        table.rule("forwarded", all(in, to(address), to(port), one(Expression.accept())));
+                    }
+                }
+            }
+            case ISOLATED -> {
+                table.rule("received", all(isIn(ipv6), incoming(true, bridge.device()), one(Expression.drop())));
+                table.rule("sent", all(isIn(ipv6), outgoing(true, bridge.device()), one(Expression.drop())));
+            }
+        }
+    }
+
+    /// Chooses the source address of packets to the outside.
+    private static void addSource(Nftables table, BridgeNetwork bridge, boolean ipv6) {
+        BridgeNetwork.Traffic traffic = bridge.traffic();
+        BridgeNetwork.Gateway gateway = traffic.gateway(ipv6);
+        if (traffic.masquerade() && !traffic.internal() && gateway.mode() != BridgeNetwork.Mode.ROUTED) {
+            Expression[] translation = gateway.source()
+                    .map(own ->
+                            one(Expression.load(own.getAddress(), FIRST), Expression.newSource(family(ipv6), FIRST)))
+                    .orElseGet(() -> one(Expression.masquerade()));
+            table.rule("leaving", all(isIn(ipv6), leaving(bridge), translation));
+        }
+    }
+
+    /// The kernel does not redirect these clients, so they would reach the socket of [PortReservations].
+    private static void addClosed(Nftables table, RoutedPorts.Closed closed) {
+        HostPortKey port = closed.port();
+        Expression[] toAddress = port.hasAddress() ? to(InetAddress.ofLiteral(port.address())) : one();
+        Expression refusal =
+                port.protocol() == Protocol.TCP ? Expression.resetConnection() : Expression.portUnreachable();
+        Expression[] isNew = Expression.hasBits(Expression.Connection.STATE, Expression.STATE_NEW, true);
+        table.rule("received", all(isIn(closed.ipv6()), toAddress, to(port), isNew, one(refusal)));
+    }
+
+    private static Expression[] to(InetAddress address) {
+        byte[] bytes = address.getAddress();
+        int offset = bytes.length == 4 ? HostRules.DESTINATION4 : HostRules.DESTINATION6;
+        return one(
+                Expression.load(Expression.Base.NETWORK, offset, bytes.length, FIRST), Expression.equal(FIRST, bytes));
+    }
+
+    private static Expression[] to(HostPortKey port) {
+        return all(
+                Expression.isProtocol(port.protocol()),
+                one(
+                        Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
+                        Expression.equal(FIRST, Expression.port(port.port()))));
+    }
+
+    private static Expression[] entering(BridgeNetwork bridge) {
+        return all(incoming(false, bridge.device()), outgoing(true, bridge.device()));
+    }
+
+    private static Expression[] leaving(BridgeNetwork bridge) {
+        return all(incoming(true, bridge.device()), outgoing(false, bridge.device()));
+    }
+
+    private static Expression[] isIn(boolean ipv6) {
+        return isFamily(family(ipv6));
+    }
+
+    private static int family(boolean ipv6) {
+        return ipv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4;
+    }
+}
