@@ -4,6 +4,7 @@ import io.panal.core.host.FirewallPermission;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.names.EarlierNames;
 import io.panal.network.names.Resolver;
 import io.panal.network.names.UpstreamServers;
 import io.panal.network.plan.AddressPools;
@@ -129,6 +130,10 @@ public final class Dataplane implements Closeable {
             return runDirectory.resolve("network/firewall");
         }
 
+        Path names() {
+            return runDirectory.resolve("network/names");
+        }
+
         Path settings() {
             return runDirectory.resolve("network/settings");
         }
@@ -158,7 +163,7 @@ public final class Dataplane implements Closeable {
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();
-        tasks = new LocalTasks(Resolver.start(place.upstream()), tuning.replyRouting());
+        tasks = new LocalTasks(Resolver.start(place.upstream()), tuning.replyRouting(), EarlierNames.take(place.names()));
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
@@ -514,6 +519,7 @@ public final class Dataplane implements Closeable {
                 driftCheck;
                 periodicCheck;
                 peers) {
+            orders.ifPresent(last -> EarlierNames.leave(last.overlays(), place.names()));
             orders = Optional.empty();
             firewall.close();
             tasks.close();

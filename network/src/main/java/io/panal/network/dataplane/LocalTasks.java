@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netfilter.Protocol;
+import io.panal.network.names.EarlierNames;
 import io.panal.network.names.NameTable;
 import io.panal.network.names.Resolver;
 import io.panal.network.names.UpstreamServers;
@@ -51,7 +52,12 @@ final class LocalTasks implements Closeable {
     /// Whether connections from before this daemon's start have been checked.
     private boolean checkedEarlier;
 
-    LocalTasks(Resolver resolver, ReplyRouting replyRouting) {
+    /// Answer queries until the first state comes.
+    private EarlierNames earlier;
+
+    LocalTasks(Resolver resolver, ReplyRouting replyRouting, EarlierNames earlier) {
+        this.earlier = earlier;
+        resolver.setNames(names.with(earlier));
         this.resolver = resolver;
         this.replyRouting = replyRouting;
     }
@@ -193,7 +199,8 @@ final class LocalTasks implements Closeable {
 
     void matchNames(Optional<NetworkState> state, List<HostNetwork> own) {
         names = names.next(state.map(NetworkState::overlays).orElse(List.of()), own, plans());
-        resolver.setNames(names);
+        earlier = state.isPresent() ? EarlierNames.NONE : earlier;
+        resolver.setNames(names.with(earlier));
     }
 
     void matchServices(NetworkState state, List<String> found) {

@@ -111,6 +111,11 @@ public final class DnsMessage {
         return answer;
     }
 
+    /// Whether the server says that the name does not exist, or has no answer.
+    static boolean isError(ByteBuffer answer) {
+        return (answer.getShort(answer.position() + 2) & CODE) != 0;
+    }
+
     /// Whether the server has failed or refused, so that another one may answer.
     static boolean isRefusal(ByteBuffer answer) {
         int code = answer.getShort(answer.position() + 2) & CODE;

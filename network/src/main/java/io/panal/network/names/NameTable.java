@@ -113,6 +113,19 @@ public final class NameTable {
         return next;
     }
 
+    /// Adds an earlier daemon's names. They may be incomplete, so their networks do not count for [#hasAll].
+    public NameTable with(EarlierNames earlier) {
+        NameTable next = new NameTable();
+        for (EarlierNames.Zone old : earlier.zones()) {
+            next.zones.put(
+                    old.networkId(),
+                    new LazyZone(ServiceNames.NONE, none -> new Zone(old.name(), none.next(old.services()))));
+        }
+        next.zones.putAll(zones);
+        next.networks.addAll(networks);
+        return next;
+    }
+
     /// Whether the table contains all these networks. Otherwise a missing name may belong to one of them.
     public boolean hasAll(List<String> networkIds) {
         return networks.containsAll(networkIds);

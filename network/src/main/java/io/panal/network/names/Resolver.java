@@ -49,8 +49,11 @@ public final class Resolver implements Closeable {
     private static final int STREAMS_PER_TASK = 64;
     private static final int DATAGRAMS_IN_TURN = 64;
     private static final int STREAM_TIMEOUT_MILLIS = 10_000;
-    /// Shorter than clients wait, and longer than a new daemon needs to get its orders from a manager.
-    private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(3);
+    /// How long a query waits for a new daemon's orders. Clients wait five seconds, and then ask again.
+    private static final Duration NAMES_TIMEOUT = Duration.ofMillis(4500);
+    /// How long a new daemon without orders doubts other servers that do not know a name. The limit keeps their
+    /// answers usable while no manager is reachable.
+    private static final Duration DOUBT = Duration.ofMinutes(1);
 
     private final Selector selector;
     private final UpstreamServers upstream;
@@ -60,6 +63,7 @@ public final class Resolver implements Closeable {
     private final Budget memory = new Budget(4 * Budget.memoryBytes());
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition namesChanged = lock.newCondition();
+    private final long startedNanos = System.nanoTime();
     private volatile NameTable names = NameTable.EMPTY;
 
     private Resolver(Selector selector, UpstreamServers upstream) {
@@ -243,6 +247,10 @@ public final class Resolver implements Closeable {
             client.sockets().udp().send(known.get(), from);
             return;
         }
+        // Too many queries wait for a new daemon's orders. The client repeats this one if it gets no failure.
+        if (client.sockets().queries().availablePermits() == 0 && !names.hasAll(client.networkIds())) {
+            return;
+        }
         Thread.ofVirtual().name("resolver-query").start(() -> {
             ByteBuffer answer = forward(client, query.get(), true);
             try {
@@ -300,19 +308,12 @@ public final class Resolver implements Closeable {
                 .map(addresses -> query.answer(addresses, datagram));
     }
 
-    /// Whether the name may belong to a service that this daemon does not know yet.
-    private boolean mayBecomeKnown(Client client, DnsMessage query) {
-        boolean isOfCluster = !query.name().contains(".")
-                || TASKS_OF_SERVICE.matcher(query.name()).matches();
-        return isOfCluster && !names.hasAll(client.networkIds());
-    }
-
     /// Answers from the cluster's names, and first waits until those of the client's networks are known.
     private Optional<ByteBuffer> awaitNames(Client client, DnsMessage query, boolean datagram) {
         long nanos = NAMES_TIMEOUT.toNanos();
         lock.lock();
         try {
-            while (mayBecomeKnown(client, query) && nanos > 0) {
+            while (!names.hasAll(client.networkIds()) && nanos > 0) {
                 nanos = namesChanged.awaitNanos(nanos);
             }
         } catch (InterruptedException _) {
@@ -320,7 +321,22 @@ public final class Resolver implements Closeable {
         } finally {
             lock.unlock();
         }
-        return mayBecomeKnown(client, query) ? Optional.of(query.failure()) : answerFromNames(client, query, datagram);
+        return names.hasAll(client.networkIds())
+                ? answerFromNames(client, query, datagram)
+                : Optional.of(query.failure());
+    }
+
+    /// Answers a query for a name that was not among the cluster's names. They may have changed since, so they are
+    /// searched again.
+    private ByteBuffer answerLate(Client client, DnsMessage query, boolean datagram) {
+        boolean isComplete = names.hasAll(client.networkIds());
+        if (isComplete || !query.name().contains(".") || TASKS_OF_SERVICE.matcher(query.name()).matches()) {
+            return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
+        }
+        // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
+        ByteBuffer outside = askServers(client, query, datagram);
+        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < DOUBT.toNanos();
+        return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
 
     private ByteBuffer forward(Client client, DnsMessage query, boolean datagram) {
@@ -331,8 +347,7 @@ public final class Resolver implements Closeable {
         // The query is held as bytes and as a name.
         long bytes = CLIENT_BYTES + 2L * query.asReceived().remaining();
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
-            // The names may have changed since the first search, so they are always searched again.
-            return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
+            return answerLate(client, query, datagram);
         } finally {
             own.release();
             // A displaced query is still answered, with a failure.

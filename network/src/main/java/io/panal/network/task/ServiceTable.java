@@ -34,6 +34,10 @@ import java.util.stream.IntStream;
 /// Replies come directly from that task, because only this namespace knows the translation. The rules are fixed;
 /// services are elements of maps. Start at [#match].
 public final class ServiceTable {
+    private static final byte ICMP = 1;
+    private static final byte UNREACHABLE = 3;
+    private static final byte RST_ACK = 0x14;
+
     private static final String TABLE = "panal_services";
     /// From this number of tasks on, a chain has unused slots.
     private static final int MANY = 65;
@@ -316,6 +320,28 @@ public final class ServiceTable {
                                     Expression.load(port(to), SECOND),
                                     Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND))));
         }
+        dropRefusals(table, resolver);
         table.commit(netlink);
+    }
+
+    /// While the daemon restarts, the kernel refuses queries, and a lookup would fail at once. A client that gets
+    /// no answer asks again. `setup/package/hold-lookups` adds the same rules for a daemon of 0.1.0.
+    private static void dropRefusals(Nftables table, byte[] resolver) {
+        table.chain("refusing", "filter", Nftables.Hook.OUTPUT, 0);
+        Expression[] fromResolver =
+                one(Expression.load(Expression.Base.NETWORK, 12, 4, FIRST), Expression.equal(FIRST, resolver));
+        Expression[] isUnreachable = one(
+                Expression.load(Expression.Meta.PROTOCOL, FIRST),
+                Expression.equal(FIRST, new byte[] {ICMP}),
+                Expression.load(Expression.Base.TRANSPORT, 0, 1, FIRST),
+                Expression.equal(FIRST, new byte[] {UNREACHABLE}));
+        // Only the reset that answers a SYN has the sequence number 0 (RFC 9293, 3.10.7.1).
+        Expression[] isReset = one(
+                Expression.load(Expression.Base.TRANSPORT, 13, 1, FIRST),
+                Expression.equal(FIRST, new byte[] {RST_ACK}),
+                Expression.load(Expression.Base.TRANSPORT, 4, 4, FIRST),
+                Expression.equal(FIRST, new byte[4]));
+        table.rule("refusing", all(fromResolver, isUnreachable, one(Expression.drop())));
+        table.rule("refusing", all(fromResolver, isProtocol(Protocol.TCP), isReset, one(Expression.drop())));
     }
 }

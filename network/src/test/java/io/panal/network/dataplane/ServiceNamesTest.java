@@ -31,11 +31,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The service `web` with a task on each of two hosts, and a client task on the first, in one overlay.
 class ServiceNamesTest {
@@ -166,13 +169,56 @@ class ServiceNamesTest {
         assertThat(tally(4).values()).containsExactly(2, 2);
         Dataplane next = hosts.dataplane(1);
         assertThat(tally(4).values()).containsExactly(2, 2);
-        // The new daemon does not know the services yet, so it must not answer that the name
-        // does not exist.
-        assertThat(resolve("tasks.web", A)).containsExactly("code 2");
+        // The new daemon knows only the services that the earlier one has left to it, so it must not answer
+        // that a name does not exist.
+        assertThat(resolve("tasks.later", A)).containsExactly("code 2");
+        assertThat(resolve("tasks.web", A)).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
         next.apply(state(1, "10.0.1.12"));
         assertThat(tally(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
         assertThat(Hosts.ask(held)).isEqualTo(answer);
         assertThat(resolve("web", A)).containsExactly(VIP);
+        assertThat(resolve("tasks.web", A)).containsExactly("10.0.1.12");
+    }
+
+    /// The C library asks while no daemon runs. A daemon of 0.1.0 has no rules for this, and leaves no names.
+    @ParameterizedTest(name = "{0} with {1}, after 0.1.0: {2}")
+    @CsvSource({"web, udp, false", "web, use-vc, false", "web.app, udp, true", "web, use-vc, true"})
+    void aLookupDuringARestartIsAnsweredByTheNextDaemon(String name, String option, boolean isFirstRelease)
+            throws Exception {
+        String inside = "--net=" + client.path();
+        first.close();
+        if (isFirstRelease) {
+            Files.delete(hosts.runDirectory(1).resolve("network/names"));
+            Hosts.run("nsenter", inside, "nft", "flush", "chain", "ip", "panal_names", "refusing");
+            Hosts.run("../setup/package/hold-lookups", hosts.runDirectory(1).toString());
+        }
+        Path resolvConf = hosts.runDirectory(1).resolve("resolv.conf");
+        Files.writeString(resolvConf, "nameserver 127.0.0.11\noptions ndots:0 timeout:1 attempts:5 " + option + "\n");
+        String script = "mount --bind $0 /etc/resolv.conf && exec getent -s dns ahostsv4 $1";
+        Process lookup = new ProcessBuilder(
+                        "nsenter", inside, "unshare", "--mount", "sh", "-c", script, resolvConf.toString(), name)
+                .redirectErrorStream(true)
+                .start();
+        while (lookup.isAlive() && !hasRefused(inside)) {
+            Thread.onSpinWait();
+        }
+
+        Dataplane next = hosts.dataplane(1);
+        if (isFirstRelease) {
+            assertThat(lookup.waitFor(1200, TimeUnit.MILLISECONDS))
+                    .as("the query waits for the orders")
+                    .isFalse();
+            next.apply(state(1, "10.0.1.12"));
+        }
+
+        assertThat(new String(lookup.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .startsWith(VIP);
+    }
+
+    /// Whether the kernel has found no socket for a query.
+    private static boolean hasRefused(String inside) {
+        return Hosts.run("nsenter", inside, "nstat", "--ignore", "--noupdate", "UdpNoPorts", "TcpOutRsts")
+                .matches("(?s).*(UdpNoPorts|TcpOutRsts).*");
     }
 
     /// Many programs use one socket for all their queries.
