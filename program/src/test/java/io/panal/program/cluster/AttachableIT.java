@@ -160,6 +160,33 @@ class AttachableIT {
     }
 
     @Test
+    void noLookupFailsWhileTheDaemonRestarts() {
+        run("manager-2", "--network", NAME).must();
+        // Two attempts last only for a restart of five seconds, and a busy host may need more.
+        run("worker-1", "--network", NAME, "--dns-option", "attempts:5").must();
+        Eventually.asserted(() -> ping("worker-1", called("manager-2")).must());
+        String lookups = "until [ -e /stop ]; do ping -c 1 -W 5 %s 2>&1 | head -n 1; usleep 100000; done >/lookups"
+                .formatted(called("manager-2"));
+        place.docker("worker-1", "exec", "-d", called("worker-1"), "sh", "-c", lookups + "; echo end >>/lookups")
+                .must();
+        String daemon = place.inside("worker-1", "pgrep -o -x java").must();
+
+        place.inside("worker-1", FaultIT.toDaemon("TERM")).must();
+
+        Eventually.holds(
+                "another daemon",
+                () -> place.inside("worker-1", "pgrep -o -x java").out().strip(),
+                now -> !now.isEmpty() && !now.equals(daemon));
+        Eventually.asserted(() -> inside("worker-1", "touch", "/stop").must());
+        Eventually.asserted(
+                () -> assertThat(inside("worker-1", "cat", "/lookups").out()).contains("end"));
+        assertThat(inside("worker-1", "cat", "/lookups").must())
+                .contains("PING")
+                .doesNotContain("bad address");
+        cluster.awaitWhole();
+    }
+
+    @Test
     void aNetworkThatIsNotAttachableIsRefusedInDockersWords() {
         cluster.docker("network", "create", "-d", "overlay", "closed").must();
         try {
