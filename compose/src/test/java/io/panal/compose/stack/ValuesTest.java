@@ -113,6 +113,26 @@ class ValuesTest {
     }
 
     @Test
+    void theOptionsOfANetworkAreRefusedOrGetARemark() {
+        String yaml = "services: {a: {image: x}}\nnetworks: {default: {driver_opts: {com.docker.network.%s}}}";
+
+        assertThat(plan(yaml.formatted("advertise_addr_ms: 200"), Map.of()))
+                .isInstanceOfSatisfying(
+                        Planning.Refused.class,
+                        refused -> assertThat(refused.problems())
+                                .singleElement()
+                                .asString()
+                                .contains("advertise_addr_ms is not supported"));
+        assertThat(plan(yaml.formatted("host_ipv4: 192.0.2.1"), Map.of()))
+                .isInstanceOfSatisfying(
+                        Planning.Planned.class,
+                        planned -> assertThat(planned.remarks())
+                                .singleElement()
+                                .asString()
+                                .contains("host_ipv4 is ignored"));
+    }
+
+    @Test
     void aVolumeDriverThatNoNodeCanHaveIsRefusedAtItsLine() {
         String yaml = "services: {a: {image: x, volumes: ['v:/v']}}\nvolumes:\n  v:\n    driver: rexray";
 
