@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests containers' networks and ports with the stock docker client.
 @Timeout(120)
@@ -52,6 +53,29 @@ class ContainerNetworksTest extends OnOneEngine {
         assertThat(host.docker.run("network", "create", "br1").err()).contains("network with name br1 already exists");
         assertThat(host.docker.run("network", "prune", "-f").out()).contains("br1");
         host.docker.run("rm", "on-br1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--force=true", "--force=false"})
+    void aStoppedContainerLeavesANetworkThatIsGoneAndStartsAgain(String force) throws Exception {
+        host.docker.run("network", "create", "gone");
+        host.docker.run("create", "--name", "left", "--network", "gone", "busybox", "true");
+        host.docker.run("network", "connect", "bridge", "left");
+        assertThat(host.docker.run("network", "rm", "gone").err()).isEmpty();
+        assertThat(host.docker.run("start", "left").err()).contains("network gone not found");
+
+        assertThat(host.docker
+                        .run("network", "disconnect", force, "gone", "left")
+                        .err())
+                .isEmpty();
+
+        assertThat(host.docker
+                        .run("inspect", "-f", "{{json .NetworkSettings.Networks}}", "left")
+                        .out())
+                .contains("bridge")
+                .doesNotContain("gone");
+        assertThat(host.docker.run("start", "-a", "left").code()).isZero();
+        host.docker.run("rm", "left");
     }
 
     @Test

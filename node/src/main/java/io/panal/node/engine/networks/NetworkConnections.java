@@ -127,7 +127,8 @@ public final class NetworkConnections {
             throw new HttpRefusal(
                     400, "a container cannot leave the network none: create it again with --network NAME");
         }
-        String network = attached.required(name);
+        // A stopped container keeps the name of a network that has been removed.
+        String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.required(name);
         Optional<ConnectEvents.Joined> joined = networks.joined(network);
         change(id, (container, details) -> {
             if (!details.networks().containsKey(network)) {
