@@ -46,6 +46,7 @@ public final class HostFiles {
         boolean isOnHost = plan.network() instanceof NetworkPlan.Host && Files.exists(HOST_HOSTS);
         List<String> lines = new ArrayList<>(
                 isOnHost ? Files.readAllLines(HOST_HOSTS) : USUAL_HOSTS.lines().toList());
+        lines.removeIf(line -> !isOnHost && plan.security().disablesIpv6() && line.contains("::"));
         plan.names().hosts().forEach(line -> lines.add(line.replaceFirst("\\s+", "\t")));
         return text(lines);
     }

@@ -65,6 +65,11 @@ public record SecurityPlan(
         sysctls = Map.copyOf(sysctls);
     }
 
+    /// Whether its kernel parameters switch IPv6 off on all interfaces.
+    public boolean disablesIpv6() {
+        return !sysctls.getOrDefault("net.ipv6.conf.all.disable_ipv6", "0").equals("0");
+    }
+
     /// Docker's defaults.
     public static SecurityPlan standard() {
         return new SecurityPlan(false, false, false, true, List.of(), List.of(), List.of(), Map.of());

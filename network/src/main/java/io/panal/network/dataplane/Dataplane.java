@@ -163,7 +163,8 @@ public final class Dataplane implements Closeable {
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();
-        tasks = new LocalTasks(Resolver.start(place.upstream()), tuning.replyRouting(), EarlierNames.take(place.names()));
+        tasks = new LocalTasks(
+                Resolver.start(place.upstream()), tuning.replyRouting(), EarlierNames.take(place.names()));
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),

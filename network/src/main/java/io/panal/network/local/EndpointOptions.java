@@ -52,6 +52,11 @@ public record EndpointOptions(String device, Map<String, String> settings) {
         return new EndpointOptions(device, settings);
     }
 
+    /// Whether the settings switch IPv6 off on the interface.
+    public boolean disablesIpv6() {
+        return !settings.getOrDefault("ipv6/conf/IFNAME/disable_ipv6", "0").equals("0");
+    }
+
     /// Applies the settings to an interface.
     ///
     /// @param namespace path of the interface's network namespace

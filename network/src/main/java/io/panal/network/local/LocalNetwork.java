@@ -159,6 +159,22 @@ public record LocalNetwork(
                 : port;
     }
 
+    /// The addresses that an interface on this network gets of those that it has leased.
+    ///
+    /// @param hasIpv6 false if IPv6 is switched off on the interface
+    /// @throws InvalidNetworkException if none is left
+    public List<String> usable(List<Cidr> leased, boolean hasIpv6) throws InvalidNetworkException {
+        if (!hasIpv6 && subnet(false).isEmpty()) {
+            throw InvalidNetworkException.invalid(
+                    "network %s has only IPv6, which a sysctl of the container disables: remove that sysctl"
+                            .formatted(name));
+        }
+        return leased.stream()
+                .filter(own -> hasIpv6 || !own.isIpv6())
+                .map(Cidr::toString)
+                .toList();
+    }
+
     /// Whether the network has some of these families, and routes all of those.
     ///
     /// @param families tests `true` for IPv6

@@ -330,7 +330,9 @@ public final class Resolver implements Closeable {
     /// searched again.
     private ByteBuffer answerLate(Client client, DnsMessage query, boolean datagram) {
         boolean isComplete = names.hasAll(client.networkIds());
-        if (isComplete || !query.name().contains(".") || TASKS_OF_SERVICE.matcher(query.name()).matches()) {
+        if (isComplete
+                || !query.name().contains(".")
+                || TASKS_OF_SERVICE.matcher(query.name()).matches()) {
             return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.

@@ -62,7 +62,9 @@ public record TaskEndpoint(
         private static Local of(HostNetwork network, TaskNetwork.Attachment attachment) {
             return new Local(
                     network.name(),
-                    network.nextHops(),
+                    network.nextHops().stream()
+                            .filter(hop -> !(hop instanceof Inet6Address) || attachment.hasIpv6())
+                            .toList(),
                     attachment.mac(),
                     attachment.priority(),
                     switch (network) {

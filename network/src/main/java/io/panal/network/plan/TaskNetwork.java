@@ -115,6 +115,10 @@ public record TaskNetwork(
             this(networkId, addressCidr, aliases, List.of());
         }
 
+        boolean hasIpv6() {
+            return Stream.concat(Stream.of(addressCidr), moreAddresses.stream()).anyMatch(own -> own.contains(":"));
+        }
+
         public Attachment withDevice(String name) {
             return new Attachment(networkId, addressCidr, aliases, moreAddresses, onLinkSubnets, mac, priority, name);
         }

@@ -79,7 +79,8 @@ public final class ContainerNetworks {
         if (dataplane.isPresent()) {
             LocalNetwork network = local.defaultNetwork();
             var settings = new EndpointSettings(network.name(), EndpointConfig.USUAL);
-            var _ = attach(containerId, hostname, NamesPlan.of(hostname), List.of(settings), List.of());
+            var _ = attach(
+                    containerId, new Wishes(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
         }
         return planned(containerId);
     }
@@ -103,7 +104,9 @@ public final class ContainerNetworks {
         NamesPlan asked = details.names(container.plan().host().names());
         NamesPlan own = asked.knowing(
                 Stream.concat(asked.hosts().stream(), linked.stream()).toList());
-        Sandbox sandbox = attach(container.id(), container.plan().name(), own, endpoints, ports(details));
+        boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
+        var wishes = new Wishes(container.plan().name(), own, ports(details), disablesIpv6);
+        Sandbox sandbox = attach(container.id(), wishes, endpoints);
         describe(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
             String id = here(endpoint.network()).map(LocalNetwork::id).orElse("");
@@ -126,9 +129,11 @@ public final class ContainerNetworks {
                 Capabilities.of(container.plan().host().security(), -1).contains("CAP_NET_ADMIN"));
     }
 
-    private Sandbox attach(
-            String id, String name, NamesPlan own, List<EndpointSettings> endpoints, List<TaskNetwork.HostPort> ports)
-            throws IOException {
+    /// What a container asks of all its networks.
+    private record Wishes(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
+
+    private Sandbox attach(String id, Wishes wishes, List<EndpointSettings> endpoints) throws IOException {
+        NamesPlan own = wishes.names();
         Dataplane plane = dataplane.orElseThrow();
         int asked = 0;
         try {
@@ -137,13 +142,14 @@ public final class ContainerNetworks {
             List<TaskNetwork.Link> links = new ArrayList<>();
             boolean leadsOut = false;
             for (EndpointSettings endpoint : endpoints) {
-                List<String> called = endpoint.names(id, name, own.hostname());
+                List<String> called = endpoint.names(id, wishes.name(), own.hostname());
                 Optional<LocalNetwork> here = here(endpoint.network());
                 if (here.isPresent()) {
                     refuseMac(endpoint, here.get());
-                    List<String> addresses = leases.getOrDefault(here.get().id(), List.of()).stream()
-                            .map(Cidr::toString)
-                            .toList();
+                    boolean hasIpv6 =
+                            !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
+                    List<String> addresses =
+                            here.get().usable(leases.getOrDefault(here.get().id(), List.of()), hasIpv6);
                     attachments.add(new TaskNetwork.Attachment(
                             here.get().id(),
                             addresses.getFirst(),
@@ -171,7 +177,8 @@ public final class ContainerNetworks {
                 links.addAll(endpoint.links(attachments.getLast().networkId()));
             }
             var names = new TaskNetwork.Names(own.nameservers(), own.searches(), own.options(), own.hosts(), links);
-            return plane.attach(new TaskNetwork(name(id), own.wholeName(), attachments, ports, leadsOut, names));
+            return plane.attach(
+                    new TaskNetwork(name(id), own.wholeName(), attachments, wishes.ports(), leadsOut, names));
         } finally {
             // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
             Set<String> kept = plane.attached(name(id)).stream()

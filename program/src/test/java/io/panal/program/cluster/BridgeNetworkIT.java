@@ -206,6 +206,47 @@ class BridgeNetworkIT {
     }
 
     @Test
+    void aContainerWithoutIpv6HasNoSuchAddress() {
+        docker("network", "create", "--ipv6", "--subnet", "fd64:40cd::/64", "--label", "it=bridge", "dual")
+                .must();
+        run("four", "--network", "dual", "--sysctl", "net.ipv6.conf.all.disable_ipv6=1");
+        docker("network", "connect", "dual", "client").must();
+        String setting = "com.docker.network.endpoint.sysctls=net.ipv6.conf.IFNAME.disable_ipv6=1";
+        docker("network", "connect", "--driver-opt", setting, "dual", "web").must();
+
+        for (String name : List.of("four", "web")) {
+            docker("exec", "client", "ping", "-4", "-c", "1", "-W", "2", name + ".dual")
+                    .must();
+            assertThat(docker("exec", "client", "ping", "-6", "-c", "1", "-W", "2", name + ".dual")
+                            .said())
+                    .contains("bad address");
+        }
+        String shown = "{{.NetworkSettings.Networks.dual.GlobalIPv6Address}};";
+        assertThat(docker("inspect", "-f", shown, "four", "web", "client").must())
+                .matches(";\\s;\\sfd64:40cd::.*");
+        assertThat(docker("exec", "four", "cat", "/etc/hosts").must()).doesNotContain("::");
+        assertThat(place.panal(HOST, "network", "doctor").said()).doesNotContain("fd64");
+    }
+
+    @Test
+    void aRoutedNetworkNeedsNoPortOfTheHost() {
+        String mode = "com.docker.network.bridge.gateway_mode_ipv4=routed";
+        docker("network", "create", "-o", mode, "--subnet", "10.77.1.0/24", "--label", "it=bridge", "routed")
+                .must();
+
+        run("direct", "--network", "routed", "--ip", "10.77.1.9", "-p", port + ":80");
+
+        Eventually.is(
+                "the page",
+                "direct",
+                () -> docker("exec", "client", "timeout", "3", "wget", "-qO-", "http://10.77.1.9/")
+                        .out()
+                        .strip());
+        Eventually.is("the page behind the port", "web", this::fetch);
+        assertThat(docker("port", "direct").must()).isEmpty();
+    }
+
+    @Test
     void aBridgeThatSomebodyDeletesComesBack() {
         run("stranger");
         Eventually.is("the page behind the port", "web", this::fetch);
