@@ -62,7 +62,9 @@ public record TaskEndpoint(
         private static Local of(HostNetwork network, TaskNetwork.Attachment attachment) {
             return new Local(
                     network.name(),
-                    network.nextHops(),
+                    network.nextHops().stream()
+                            .filter(hop -> !(hop instanceof Inet6Address) || attachment.hasIpv6())
+                            .toList(),
                     attachment.mac(),
                     attachment.priority(),
                     switch (network) {
@@ -80,6 +82,14 @@ public record TaskEndpoint(
     /// All addresses, IPv4 first.
     public List<Cidr> addresses() {
         return Stream.concat(Stream.of(address), moreAddresses.stream()).toList();
+    }
+
+    /// The first address of a family that is not link-local.
+    public Optional<InetAddress> routableAddress(boolean ipv6) {
+        return addresses().stream()
+                .filter(own -> own.isIpv6() == ipv6 && !own.address().isLinkLocalAddress())
+                .map(Cidr::address)
+                .findFirst();
     }
 
     /// The interface to create, with the user's MAC or one that is derived from the address.

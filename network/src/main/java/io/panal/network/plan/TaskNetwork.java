@@ -115,17 +115,30 @@ public record TaskNetwork(
             this(networkId, addressCidr, aliases, List.of());
         }
 
+        boolean hasIpv6() {
+            return Stream.concat(Stream.of(addressCidr), moreAddresses.stream()).anyMatch(own -> own.contains(":"));
+        }
+
         public Attachment withDevice(String name) {
             return new Attachment(networkId, addressCidr, aliases, moreAddresses, onLinkSubnets, mac, priority, name);
         }
     }
 
     /// @param protocol `tcp` or `udp`
+    /// @param publishedPort [#ROUTED] if this node needs no port for it
     /// @param address of this node; empty for all addresses
     public record HostPort(String protocol, int publishedPort, int targetPort, String address) {
+        /// For a port that is open only at the task's own addresses ([BridgeNetwork.Mode#ROUTED]).
+        public static final int ROUTED = -1;
+
         /// A port on all addresses of this node.
         public HostPort(String protocol, int publishedPort, int targetPort) {
             this(protocol, publishedPort, targetPort, "");
+        }
+
+        /// Whether it is published for clients of a family.
+        public boolean isFor(boolean ipv6) {
+            return address.isEmpty() || address.contains(":") == ipv6;
         }
     }
 

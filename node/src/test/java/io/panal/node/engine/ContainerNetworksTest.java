@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests containers' networks and ports with the stock docker client.
 @Timeout(120)
@@ -54,6 +55,29 @@ class ContainerNetworksTest extends OnOneEngine {
         host.docker.run("rm", "on-br1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--force=true", "--force=false"})
+    void aStoppedContainerLeavesANetworkThatIsGoneAndStartsAgain(String force) throws Exception {
+        host.docker.run("network", "create", "gone");
+        host.docker.run("create", "--name", "left", "--network", "gone", "busybox", "true");
+        host.docker.run("network", "connect", "bridge", "left");
+        assertThat(host.docker.run("network", "rm", "gone").err()).isEmpty();
+        assertThat(host.docker.run("start", "left").err()).contains("network gone not found");
+
+        assertThat(host.docker
+                        .run("network", "disconnect", force, "gone", "left")
+                        .err())
+                .isEmpty();
+
+        assertThat(host.docker
+                        .run("inspect", "-f", "{{json .NetworkSettings.Networks}}", "left")
+                        .out())
+                .contains("bridge")
+                .doesNotContain("gone");
+        assertThat(host.docker.run("start", "-a", "left").code()).isZero();
+        host.docker.run("rm", "left");
+    }
+
     @Test
     void aNetworkWithAnyNameCanBeRemoved() throws Exception {
         for (String name : List.of("a/b", "año", "two words", "x".repeat(300))) {
@@ -78,6 +102,11 @@ class ContainerNetworksTest extends OnOneEngine {
             -d macvlan -o parent=lo o  | loopback interface is not a valid macvlan parent link
             -d macvlan -o macvlan_mode=odd o | requested macvlan mode 'odd' is not valid
             -d ipvlan -o ipvlan_flag=odd o   | requested ipvlan flag 'odd' is not valid
+            -o com.docker.network.bridge.gateway_mode_ipv4=isolated o | can only be used for an internal network
+            -o com.docker.network.bridge.gateway_mode_ipv6=odd o      | unknown gateway mode odd
+            -o com.docker.network.host_ipv4=fd00::1 o                 | not an IPv4 address
+            -o com.docker.network.bridge.inhibit_ipv4=true o          | bridge.inhibit_ipv4 is not supported
+            -d macvlan -o com.docker.network.advertise_addr_ms=200 o  | advertise_addr_ms is not supported
             """)
     void aNetworkWithUnsupportedOptionsIsRefused(String words, String message) throws Exception {
         var command = new ArrayList<>(List.of("network", "create"));

@@ -8,6 +8,7 @@ import io.panal.core.host.EndpointConfig;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.network.local.EndpointOptions;
 import io.panal.network.local.LocalNetwork;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ConnectEvents;
@@ -17,7 +18,6 @@ import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
 import io.panal.node.host.ContainerWatch;
-import io.panal.node.host.EndpointOptions;
 import io.panal.node.host.EndpointSettings;
 import io.panal.node.host.UnsupportedCombinations;
 import java.io.IOException;
@@ -127,7 +127,8 @@ public final class NetworkConnections {
             throw new HttpRefusal(
                     400, "a container cannot leave the network none: create it again with --network NAME");
         }
-        String network = attached.required(name);
+        // A stopped container keeps the name of a network that has been removed.
+        String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.required(name);
         Optional<ConnectEvents.Joined> joined = networks.joined(network);
         change(id, (container, details) -> {
             if (!details.networks().containsKey(network)) {
