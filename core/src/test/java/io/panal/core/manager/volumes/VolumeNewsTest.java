@@ -9,7 +9,9 @@ import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Names;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
@@ -80,5 +82,54 @@ class VolumeNewsTest {
         assertThat(found.home().epoch()).isEqualTo(3);
         assertThat(found.home().former()).containsExactly(new Volume.Former(new Id<>("owner"), false));
         assertThat(found.transfer()).isEmpty();
+    }
+
+    @Test
+    void theWorkerThatHadTheSecretFromTheFirstReleaseKeepsItAfterNewBackupsAndMoves() {
+        Node target = Node.admitted(new Id<>("target"), Node.Role.WORKER, "10.0.0.2");
+        Secret secret = secret(NOW.minusSeconds(60));
+        var first = new Volume.Outcome("first", NOW.minusSeconds(30), "", "0a1b2c3d");
+        Volume former = MOVING.withBackups(new Volume.Backups(
+                Optional.empty(),
+                Optional.of(first),
+                Optional.of(first),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
+
+        for (Volume volume :
+                List.of(former, saved(former, Optional.of(5L)), former.handedOver(target, NOW), former.givenUp())) {
+            assertThat(volume.isDisclosed(secret, new Id<>("owner"))).isTrue();
+            assertThat(volume.isDisclosed(secret, target.id())).isFalse();
+            assertThat(volume.isDisclosed(secret(NOW), new Id<>("owner"))).isFalse();
+        }
+    }
+
+    @Test
+    void aWorkerThatReportsNoSizeDoesNotGetTheSecretByThat() {
+        Volume volume = saved(MOVING, Optional.empty());
+
+        assertThat(volume.isDisclosed(secret(NOW.minusSeconds(60)), new Id<>("owner")))
+                .isFalse();
+    }
+
+    private static Secret secret(Instant createdAt) {
+        var spec = new Secret.SecretSpec("backups", Map.of(), "eA==", Optional.empty(), Optional.empty());
+        return Secret.created(new Id<>("secret"), spec).stamped(Meta.UNSTAMPED.stamped(1, createdAt));
+    }
+
+    private static Volume saved(Volume volume, Optional<Long> sizeBytes) {
+        var run = new Volume.Run("run", new Id<>("secret"), NOW, volume.name(), Optional.empty());
+        View view = View.EMPTY.after(new Batch(
+                NOW, List.of(new Change.Put(volume.withBackups(volume.backups().running(run))))));
+        var turn = new Turn(view, new Moment(NOW, Jumps.NONE), new Names(1), Limits.DEFAULT);
+        VolumeNews.apply(
+                new Id<>("owner"),
+                List.of(new VolumeReports.Report(
+                        volume.id(), 1, new VolumeReports.Saved("run", "4e5f6a7b", sizeBytes))),
+                turn);
+        Volume next = turn.view().volumes().require(volume.id());
+        assertThat(next.backups().lastGood().map(Volume.Outcome::id)).contains("run");
+        return next;
     }
 }

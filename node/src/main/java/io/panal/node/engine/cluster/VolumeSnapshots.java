@@ -72,11 +72,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         boolean isDirectory = Repository.of(secret).isDirectory();
         Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
                 .filter(own -> isDirectory && !own.isDown());
-        // Release 0.1.0, whose backups have no size, has given the whole secret to the volume's node.
         boolean knowsSecret = node.map(own -> own.isManager()
-                        || volume.filter(known -> known.isOwnedBy(own.id()))
-                                .flatMap(known -> known.backups().lastGood())
-                                .filter(last -> last.size().isEmpty())
+                        || volume.filter(known -> known.isDisclosed(secret, own.id()))
                                 .isPresent())
                 .orElse(true);
         var question = new VolumeInquiries.Snapshots(
