@@ -107,11 +107,12 @@ pack() {
         case $command,$1,${2:+more},$directory in
             package,--arch,more,* | image,--arch,more,*) architecture=$2 && shift ;;
             *,--jdk,more,*) runtime=$2 && shift ;;
+            release,--key,more,*) PANAL_SIGNING_KEY=$2 && export PANAL_SIGNING_KEY && shift ;;
             image,--output,more,) directory=$2 && shift ;;
             image,*) fail "usage: panal image [--arch amd64|arm64] [--jdk JDK] [--output DIRECTORY]   creates an image of the playground, for docker load" ;;
             "$command",[!-]*,) directory=$1 ;;
             package,*) fail "usage: panal package [--arch amd64|arm64] [--jdk JDK] [DIRECTORY]   creates a Debian package and an archive that contain a Java runtime" ;;
-            *) fail "usage: panal release [--jdk JDK-FOR-THE-OTHER-PROCESSOR] [DIRECTORY]   creates the packages for amd64 and arm64, and their checksums" ;;
+            *) fail "usage: panal release --key GPG-KEY [--jdk JDK-FOR-THE-OTHER-PROCESSOR] [DIRECTORY]   creates the packages for amd64 and arm64, their bill of materials and a signed apt repository" ;;
         esac
         shift
     done

@@ -1,5 +1,6 @@
 #!/bin/sh
-# What `panal release` does: the packages of this commit for amd64 and arm64, and their checksums.
+# What `panal release` does: the packages of this commit for amd64 and arm64, their bill of materials, a signed apt repository
+# and checksums. PANAL_SIGNING_KEY names the key for gpg.
 #
 #   setup/release.sh --check                              only whether this commit can be released
 #   setup/release.sh BUILT JDK DIRECTORY [--jdk JDK]      --jdk is for the processor that this host does not have
@@ -32,6 +33,11 @@ if tagged=$(git rev-parse --quiet --verify "refs/tags/v$version^{commit}") && [ 
 fi
 [ -e "$tree/program/src/test/resources/data-of-$version.tar.xz" ] ||
     fail "the data of $version is not recorded: run setup/record-release.sh, and commit its file"
+[ -n "${PANAL_SIGNING_KEY:-}" ] ||
+    fail "the apt repository must be signed: name your key for gpg with --key FINGERPRINT, or in PANAL_SIGNING_KEY"
+"$tree/setup/repository.sh" "$PANAL_SIGNING_KEY"
+. "$tree/setup/host.sh"
+panal_needs python3:python3
 [ "${1:-}" != --check ] || exit 0
 
 built=$1
@@ -47,6 +53,9 @@ rm -f "$output/SHA256SUMS"
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release --arch "$other" "$@" >/dev/null
 "$tree/setup/package.sh" "$built" "$jdk" "$output" --release >/dev/null
 cd "$output"
-sums=$(sha256sum "panal_${version}_amd64.deb" "panal_${version}_amd64.tar.gz" "panal_${version}_arm64.deb" "panal_${version}_arm64.tar.gz" "panal-client_$version.tar.gz")
+name=panal_$version
+JAVA_HOME=$jdk "$tree/setup/bill.py" "$built" "${name}_amd64.tar.gz" "${name}_arm64.tar.gz" >"$name.cdx.json"
+"$tree/setup/repository.sh" "$PANAL_SIGNING_KEY" . "${name}_amd64.deb" "${name}_arm64.deb"
+sums=$(sha256sum "${name}_amd64.deb" "${name}_amd64.tar.gz" "${name}_arm64.deb" "${name}_arm64.tar.gz" "panal-client_$version.tar.gz" "$name.cdx.json")
 echo "$sums" | tee SHA256SUMS
 echo "panal release: $version is in $PWD" >&2

@@ -1,4 +1,4 @@
-# For a tag such as v0.1.0: the packages and their checksums, in a draft of a release. See CONTRIBUTING.md.
+# For a tag such as v0.1.0: the packages, their bill of materials and the apt repository, in a draft of a release. See CONTRIBUTING.md.
 name: release
 
 on:
@@ -20,7 +20,7 @@ jobs:
       - name: Tools
         run: |
           apt-get update -q
-          apt-get install -y -q --no-install-recommends ca-certificates git gh maven
+          apt-get install -y -q --no-install-recommends ca-certificates git gh gpg gpg-agent maven
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -31,6 +31,13 @@ jobs:
         with: {distribution: temurin, java-version: "25", architecture: aarch64}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", architecture: x64}
+      - name: Signing key
+        env:
+          SECRET_KEY: ${{ secrets.SIGNING_KEY }}
+        run: |
+          [ -n "$SECRET_KEY" ] || { echo "the secret SIGNING_KEY is missing: give it the output of gpg --armor --export-secret-keys"; exit 1; }
+          printf '%s\n' "$SECRET_KEY" | gpg --batch --import
+          echo "PANAL_SIGNING_KEY=$(gpg --list-secret-keys --with-colons | awk -F : '$1 == "fpr" { print $10; exit }')" >>"$GITHUB_ENV"
       - name: Packages
         env:
           ARM64_JDK: ${{ steps.arm64.outputs.path }}

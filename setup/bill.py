@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""setup/bill.py BUILT [ARCHIVE...]   prints the bill of materials (CycloneDX) of the program in BUILT, and of the Java runtimes in these .tar.gz.
+
+Maven's plugin lists the jars. This adds what Maven does not see: libraries inside other jars, the page's, and the runtimes.
+"""
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import tarfile
+import urllib.parse
+import zipfile
+
+TREE = pathlib.Path(__file__).resolve().parents[1]
+PLUGIN = "org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom"
+
+
+def of_maven():
+    command = ["mvn", "-B", "-q", "-pl", "program", "-DskipTests", "package", PLUGIN, "-DoutputFormat=json", "-DprojectType=application",
+               "-DincludeProvidedScope=false", "-DincludeBomSerialNumber=false"]
+    if subprocess.run(command, cwd=TREE, stdin=subprocess.DEVNULL, stdout=sys.stderr).returncode:
+        sys.exit("bill: Maven could not list the libraries: see its messages above")
+    return json.loads((TREE / "program/target/bom.json").read_text())
+
+
+def component(purl, name, version, **more):
+    return {"type": "library", "bom-ref": purl, "name": name, "version": version, "purl": purl} | more
+
+
+def settings(text):
+    return dict(re.findall(r'^(\w+)="?(.*?)"?\r?$', text, re.M))
+
+
+def inside_jars(jars):
+    """Ratis, for example, has its own Netty under other names. A library that leaves no pom.properties is not found."""
+    for path in jars:
+        with zipfile.ZipFile(path) as jar:
+            for name in sorted(jar.namelist()):
+                if re.fullmatch(r"META-INF/maven/.*/pom\.properties", name):
+                    said = settings(jar.read(name).decode())
+                    yield component("pkg:maven/{groupId}/{artifactId}@{version}?type=jar".format(**said), said["artifactId"], said["version"],
+                                    group=said["groupId"], description=f"Inside {path.name}")
+
+
+def of_page(built):
+    """The page's build lists what it has bundled. `npm sbom` would add the bundler, and Debian's npm lacks it."""
+    found = re.findall(r"^={80}\n(\S+) (\S+) \((.*)\)$", (built / "page/licences.txt").read_text(), re.M)
+    if not found:
+        sys.exit(f"bill: {built}/page/licences.txt names no library: has web/page/build.mjs changed its form?")
+    return [component(f"pkg:npm/{urllib.parse.quote(name)}@{version}", name, version, licenses=[{"expression": licence}])
+            for name, version, licence in found]
+
+
+def runtime_in(path):
+    with tarfile.open(path) as archive:
+        version = settings(archive.extractfile("usr/lib/panal/runtime/release").read().decode())["JAVA_VERSION"]
+    processor = path.removesuffix(".tar.gz").rpartition("_")[2]
+    return component(f"pkg:generic/openjdk@{version}?arch={processor}", "openjdk", version, type="platform", description=f"Java runtime for {processor}",
+                     cpe=f"cpe:2.3:a:oracle:openjdk:{version}:*:*:*:*:*:*:*", licenses=[{"expression": "GPL-2.0-only WITH Classpath-exception-2.0"}])
+
+
+def main(built, archives):
+    bill, jars = of_maven(), sorted((built / "lib").glob("*.jar"))
+    program, components = bill["metadata"]["component"], bill["components"]
+    # The plugin only warns if it cannot read the dependencies.
+    files = {"-".join([each["name"], *re.findall(r"classifier=([^&]+)", each["purl"])]) + ".jar" for each in [program, *components]}
+    if missing := {jar.name for jar in jars} - files:
+        sys.exit(f"bill: Maven's list lacks {' '.join(sorted(missing))} of {built}/lib: run ./panal build, then try again")
+    program["name"] = "panal"
+    needs = next(each for each in bill["dependencies"] if each["ref"] == program["bom-ref"])["dependsOn"]
+    known = {each["purl"].partition("?")[0] for each in [program, *components]}
+    for each in [*inside_jars(jars), *of_page(built), *map(runtime_in, archives)]:
+        if each["type"] == "platform" or each["purl"].partition("?")[0] not in known:
+            known.add(each["purl"].partition("?")[0])
+            components.append(each)
+            needs.append(each["bom-ref"])
+    # They can name the mirrors of the host that builds.
+    for each in [program, *components]:
+        each.pop("externalReferences", None)
+    print(json.dumps(bill, indent=1))
+
+
+if __name__ == "__main__":
+    main(pathlib.Path(sys.argv[1]), sys.argv[2:]) if sys.argv[1:] else sys.exit(__doc__)
