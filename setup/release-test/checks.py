@@ -8,10 +8,12 @@ import http.server
 import json
 import re
 import secrets
+import shutil
 import socket
 import struct
 import threading
 
+import repository
 from servers import (MIRROR, STRANGER, TREE, WORK, Server, each, eventually, expect, get, is_open, run, same,
                      start_registry)
 
@@ -51,11 +53,32 @@ def boot():
 
 
 @check("boot")
+def tampering():
+    """apt refuses the repository if its package, its list or its signed file was changed, or if another key has signed it."""
+    def changed(name, file, old, new):
+        shutil.copytree(repository.SITE / "panal", repository.SITE / name)
+        content = (repository.SITE / name / file).read_bytes()
+        expect(old in content, f"{file} lacks {old}")
+        (repository.SITE / name / file).write_bytes(content.replace(old, new, 1))
+
+    # Each file keeps its size.
+    changed("package", repository.PACKAGE, b"100644", b"100664")
+    changed("list", "Packages", b"Section: admin", b"Section: games")
+    changed("signed", "InRelease", b"Label: Panal", b"Label: Other")
+    repository.make("stranger")
+    for name, reason in ("package", "Hash Sum mismatch"), ("list", "Hash Sum mismatch"), ("signed", "is not signed"), ("stranger", "is not signed"):
+        repository.add(THREE, name)
+        refusal = THREE.sh("apt-get update && apt-get install -y --download-only panal", fails=True)
+        expect(reason in refusal, f"apt refuses the repository {name} for another reason: {refusal}")
+    THREE.sh("rm /etc/apt/sources.list.d/panal.list; apt-get update; apt-get clean")
+
+
+@check("boot")
 def install():
-    """The package installs on server-1 as docs/install.md says, while server-2 gets Docker."""
+    """The package installs on server-1 from the signed repository, while server-2 gets Docker."""
     def panal_first():
-        run("sh", "-c", '"$@" "cat >panal_test_amd64.deb" <"$0"', WORK / "panal_test_amd64.deb", *ONE.ssh, shown="copy the package")
-        ONE.sh("apt update && apt install -y ./panal_*.deb")
+        repository.add(ONE)
+        ONE.sh("apt-get update && apt-get install -y panal")
         expect("Server: Panal" in ONE.sh("docker version"), "docker version does not name Panal")
 
     each([panal_first, lambda: TWO.sh("apt update && apt install -y docker.io")], lambda step: step())

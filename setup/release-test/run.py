@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first two parts take about ten minutes each; the other two run at the same time, for an hour:
+"""Tests what `./test` has no time for. The first three parts take about ten minutes each; the other two run at the same time, for an hour:
 
   fuzz     feeds the hand-written parsers with Jazzer
   streams  sends every kind of stream over every route, with the program of this tree
+  upgrade  upgrades a swarm of the former release node by node, under load and without virtual machines
   server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
   faults   applies real faults to a swarm of five machines (bench/chaos.py)
 
@@ -18,19 +19,21 @@ import pathlib
 import shutil
 import signal
 import socket
-import subprocess
 import sys
 import threading
 import time
 import traceback
 
 import checks
+import repository
+import upgrade
 from servers import (CACHE, DEBIAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Skipped, eventually, expect, has_kvm, is_open, note, run,
-                     start, start_registry)
+                     say, start, start_registry)
 
 HERE = pathlib.Path(__file__).resolve().parent
 IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "registry:2"]
 PANAL = WORK / "program/usr/lib/panal/panal"
+PARTS = ["fuzz", "streams", "upgrade", "server", "faults"]
 WEEK = 7 * 24 * 3600
 INSIDE = [sys.executable, HERE / "run.py", "--inside", *sys.argv[1:]]
 # An empty /run, and a /sys that shows the new network, with the host's control groups.
@@ -39,10 +42,6 @@ mount -t tmpfs tmpfs /run; mkdir /run/groups; mount --rbind /sys/fs/cgroup /run/
 mount -t sysfs sysfs /sys; mount --no-mtab --move /run/groups /sys/fs/cgroup
 exec "$@"
 """
-
-
-def say(text):
-    print(time.strftime("%H:%M:%S"), text, flush=True)
 
 
 def parse():
@@ -57,9 +56,9 @@ def parse():
     parser.add_argument("--again", action="store_true", help="runs only the named checks, on the servers that --keep has left")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if unknown := set(options.names) - {"fuzz", "streams", "server", "faults", *checks.ALL}:
+    if unknown := set(options.names) - {*PARTS, *checks.ALL}:
         parser.error(f"no such part or check: {', '.join(unknown)}; --help lists them")
-    options.names = options.names or ["fuzz", "streams", "server", "faults"]
+    options.names = options.names or PARTS
     return options
 
 
@@ -71,9 +70,14 @@ def prepare_package(package):
         say("making the package")
         run(TREE / "panal", "package", WORK / "made", timeout=3600)
         package = next((WORK / "made").glob("*_amd64.deb"))
-    shutil.copy(package, WORK / "panal_test_amd64.deb")
+    shutil.copy(package, WORK / repository.PACKAGE)
     run("dpkg-deb", "-x", package, WORK / "program")
     say(f"testing Panal {run('dpkg-deb', '--field', package, 'Version')}")
+
+
+def prepare_former():
+    say(f"taking the former release from {CACHE}; the first time, it is built from its commit")
+    shutil.copy(run(HERE / "former.sh", CACHE, WORK / "former", timeout=3600), upgrade.FORMER)
 
 
 def prepare_disk():
@@ -138,7 +142,9 @@ def outside(options):
     try:
         prepare_package(options.package)
         prepare_images()
-        if selected(options):
+        if "upgrade" in options.names:
+            prepare_former()
+        if "upgrade" in options.names or selected(options):
             prepare_disk()
     except Failed as failure:
         sys.exit(f"./test release could not set itself up: {failure}")
@@ -186,7 +192,7 @@ def attempt(name, action, results):
 
 
 def selected(options):
-    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"fuzz", "streams", "faults"}
+    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - set(PARTS)
     for name, check in reversed(checks.ALL.items()):
         if name in wanted and not options.again:
             wanted.update(check.after)
@@ -206,8 +212,16 @@ def check_servers(options, results):
         attempt(name, lambda: when_ready(checks.ALL[name]), results)
     if any(outcome == "FAILED" for outcome, _ in results.values()):
         for server in checks.SERVERS:
-            with contextlib.suppress(subprocess.TimeoutExpired), open(LOGS / f"{server.name}.journal", "w") as journal:
-                subprocess.run([*server.ssh, "journalctl --merge -u panal -u docker"], stdin=subprocess.DEVNULL, stdout=journal, stderr=journal, timeout=60)
+            server.save_journal()
+
+
+def check_upgrade(options, results):
+    """It runs alone: on a busy host, managers lose their elections."""
+    attempt("upgrade", upgrade.upgrade, results)
+    for server in upgrade.SERVERS:
+        server.save_journal()
+        if not options.keep:
+            server.remove()
 
 
 def inside(options):
@@ -219,6 +233,9 @@ def inside(options):
         start_registry("mirror", MIRROR)
         for image in IMAGES:
             run("skopeo", "copy", "--dest-tls-verify=false", f"dir:{folder_of(image)}", f"docker://{MIRROR}/library/{image}")
+        repository.serve()
+        if "upgrade" in options.names:
+            check_upgrade(options, results)
     beside = threading.Thread(target=lambda: "faults" in options.names and attempt("faults", lambda: faults(options.minutes), results))
     beside.start()
     check_servers(options, results)

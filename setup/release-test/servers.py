@@ -53,6 +53,10 @@ def run(*words, fails=False, input="", shown=None, timeout=2 * TIMEOUT):
     return said if fails else done.stdout.strip()
 
 
+def say(text):
+    print(time.strftime("%H:%M:%S"), text, flush=True)
+
+
 def note(text):
     with open(LOGS / "commands.log", "a") as log:
         print(time.strftime("%H:%M:%S"), text, file=log)
@@ -152,6 +156,17 @@ class Server:
 
     def write(self, path, text):
         self.sh(f"mkdir -p {os.path.dirname(path)}; cat >{path}", input=text)
+
+    def copy(self, file):
+        run("sh", "-c", f'"$@" "cat >{file.name}" <"$0"', file, *self.ssh, shown=f"copy {file.name} to {self.name}")
+
+    def save_journal(self):
+        with contextlib.suppress(subprocess.TimeoutExpired), open(LOGS / f"{self.name}.journal", "w") as journal:
+            subprocess.run([*self.ssh, "journalctl --merge -u panal -u docker"], stdin=subprocess.DEVNULL, stdout=journal, stderr=journal, timeout=60)
+
+    def remove(self):
+        """Only for a server on this host's kernel."""
+        run(TREE / "setup/fresh.sh", "--rm", self.place)
 
     def docker(self, line, **options):
         """Asks this server's Panal. The client runs outside, where it starts fifty times faster."""
