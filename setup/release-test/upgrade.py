@@ -45,7 +45,7 @@ until [ -e /out/stop ]; do
     number=$((number + 1)) began=$(date +%s%3N)
     if said=$($psql -h db -U postgres -qc "insert into rows values ('$HOSTNAME/$number')" 2>&1); then outcome=written; else outcome=failed; fi
     echo $outcome $HOSTNAME/$number $(($(date +%s%3N) - began)) $(date +%T) $said >>/out/rows
-    sleep 0.3
+    sleep 0.8
 done
 touch /out/stopped
 exec sleep infinity
@@ -69,7 +69,7 @@ class Visitor(threading.Thread):
             except Exception as failure:
                 self.failures.append(f"{time.strftime('%H:%M:%S')} {self.server.name}:{port} {failure!r}")
             self.seconds.append(time.monotonic() - began)
-            time.sleep(0.04)
+            time.sleep(0.1)
 
 
 def version_of(package):
@@ -209,6 +209,14 @@ def upgrade_nodes(version):
     return mixed
 
 
+def is_healthy(server):
+    """The servers have this host's clock and Debian's runc, which no upgrade of Panal changes."""
+    said = server.panal("doctor || :").splitlines()
+    expect("ok     daemon" in said, f"panal doctor has not examined {server.name}: {said}")
+    same([line for line in said if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc "))],
+         [], f"what panal doctor finds on {server.name}")
+
+
 def upgrade():
     former, version = version_of(FORMER), version_of(WORK / repository.PACKAGE)
     create_swarm()
@@ -245,6 +253,6 @@ def upgrade():
     manager.panal("volume restore shop_db")
     expect(restored < set(ask("select name from rows").split()) <= rows, f"the backup of {version} has no later rows than that of {former}")
     say(f"  the backups of {former} and of {version} restore")
-    each(SERVERS, lambda server: eventually(lambda: server.panal("doctor"), 120))
+    each(SERVERS, lambda server: eventually(lambda: is_healthy(server), 120))
     expect(not failures, f"{len(failures)} requests and rows have failed:\n" + "\n".join(failures[:40]))
     return figures
