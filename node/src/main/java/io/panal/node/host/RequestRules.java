@@ -10,6 +10,7 @@ import io.panal.core.host.RestartPolicy;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -25,7 +26,7 @@ final class RequestRules {
 
     private RequestRules() {}
 
-    static void check(CreateContainer body, Owner owner, LocalNetworks networks) throws ContainersException {
+    static void check(CreateContainer body, Owner owner, LocalNetworks networks) throws IOException {
         HostConfig host = body.hostConfig();
         refuse(
                 host.namespaces().networkMode().matches("container:?"),
