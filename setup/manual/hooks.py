@@ -104,10 +104,6 @@ def search_without_server(site):
     file = site / "search/search_index.json"
     index = json.loads(file.read_text())
     index["docs"] = [entry for entry in index["docs"] if not entry["location"].startswith(UNSEARCHED)]
-    # Before version 9 of the theme, a page's entry repeats the text of all its sections, which then hides them.
-    for page, first in zip(index["docs"], index["docs"][1:]):
-        if first["location"].startswith(page["location"] + "#") and first["text"] in page["text"]:
-            page["text"] = first["text"]
     text = json.dumps(index, separators=(",", ":"), ensure_ascii=False)
     file.write_text(text)
     [worker] = site.glob("assets/javascripts/workers/search.*.js")

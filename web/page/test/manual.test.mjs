@@ -17,7 +17,7 @@ const QUESTIONS = {
     'how do I restore a volume': 'guides/back-up-a-volume',
     'which ports between servers': 'reference/firewalls',
     'how do I add a server': 'guides/add-a-server',
-    'the swarm does not have a leader': 'reference/problems',
+    'the swarm does not have a leader': 'guides/lost-quorum',
     "let's encrypt certificate": 'guides/certificates',
     'how to upgrade': 'guides/upgrade',
     'why does my service not run': 'guides/troubleshoot',

@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Test;
 /// If `PANAL_FORMER_PACKAGE` is the absolute path of a released package, the server begins with that one.
 class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    /// Without containerd, which the distribution provides.
+    /// Without containerd, which the distribution provides, and without the manual.
     private static final long LARGEST_KB = 220_000_000 / 1024;
+
+    private static final long LARGEST_MANUAL_KB = 7_000_000 / 1024;
 
     private static final String FRESH = "../setup/fresh.sh";
 
@@ -41,7 +43,12 @@ class PackageIT {
         Path _ = Distribution.launcher();
         run("../panal", "package", folder.toString());
         Path made = made();
-        assertThat(Long.parseLong(run("dpkg-deb", "--field", made.toString(), "Installed-Size")))
+        run("dpkg-deb", "--extract", made.toString(), folder.resolve("files").toString());
+        Path manual = folder.resolve("files/usr/share/doc/panal/manual");
+        long manualKb = Long.parseLong(run("du", "-sk", manual.toString()).split("\t")[0]);
+        assertThat(manual.resolve("reference/problems.html")).content().contains("id=\"runtime\"");
+        assertThat(manualKb).isLessThan(LARGEST_MANUAL_KB);
+        assertThat(Long.parseLong(run("dpkg-deb", "--field", made.toString(), "Installed-Size")) - manualKb)
                 .isLessThan(LARGEST_KB);
 
         String server = folder.resolve("server").toString();
