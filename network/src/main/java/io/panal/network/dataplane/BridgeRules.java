@@ -55,7 +55,7 @@ final class BridgeRules {
     private static void addMode(
             Nftables table, BridgeNetwork bridge, boolean ipv6, HostTable.ContainerNetworks networks) {
         Expression[] in = all(isIn(ipv6), entering(bridge));
-        switch (bridge.traffic().gateway(ipv6).mode()) {
+        switch (bridge.mode(ipv6)) {
             case NAT -> {}
             case NAT_UNPROTECTED -> {
                 // Containers of other networks still reach only published ports, as in Docker.

@@ -201,6 +201,10 @@ public record LocalNetwork(
 
     /// The options that Docker honours and that have no effect here, because release 0.1.0 has stored them.
     List<String> idleOptions() {
+        if (isDefault()) {
+            // The daemon has written its options, as Docker's does.
+            return List.of();
+        }
         Stream<String> refused = options.keySet().stream()
                 .filter(key -> kind.optionKeys()
                         .flatMap(keys -> keys.refusal(Map.of(key, options.getOrDefault(key, ""))))

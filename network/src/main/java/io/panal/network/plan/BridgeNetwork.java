@@ -27,6 +27,13 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
         return traffic.ipv4().mode() == mode || traffic.ipv6().mode() == mode;
     }
 
+    /// The mode of a family. An isolated network is also isolated in a family that it lacks, because a container can
+    /// give itself a link-local address.
+    public Mode mode(boolean ipv6) {
+        boolean isLacking = gateways.stream().noneMatch(own -> own.isIpv6() == ipv6);
+        return isLacking && has(Mode.ISOLATED) ? Mode.ISOLATED : traffic.gateway(ipv6).mode();
+    }
+
     /// Docker's gateway modes.
     public enum Mode {
         /// The outside reaches only the host's published ports.

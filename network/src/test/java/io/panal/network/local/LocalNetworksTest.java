@@ -47,6 +47,11 @@ class LocalNetworksTest {
     }
 
     @Test
+    void nobodyIsToldToCreateTheDefaultNetworkAgain() throws IOException {
+        assertThat(LocalNetworks.withoutDataplane(directory).defaultNetwork().idleOptions()).isEmpty();
+    }
+
+    @Test
     void changedSettingsReplaceTheDefaultNetwork() throws IOException {
         LocalNetwork before = LocalNetworks.withoutDataplane(directory).defaultNetwork();
         var wanted = new NetworkRequest.Subnet("10.201.0.0/24", "", "10.201.0.1", Map.of());
