@@ -31,7 +31,9 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     /// give itself a link-local address.
     public Mode mode(boolean ipv6) {
         boolean isLacking = gateways.stream().noneMatch(own -> own.isIpv6() == ipv6);
-        return isLacking && has(Mode.ISOLATED) ? Mode.ISOLATED : traffic.gateway(ipv6).mode();
+        return isLacking && has(Mode.ISOLATED)
+                ? Mode.ISOLATED
+                : traffic.gateway(ipv6).mode();
     }
 
     /// Docker's gateway modes.

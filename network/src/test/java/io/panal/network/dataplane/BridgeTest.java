@@ -220,14 +220,17 @@ class BridgeTest {
     @ParameterizedTest
     @ValueSource(strings = {"nat", "isolated"})
     void anIsolatedNetworkWithoutIpv6IsNotLeftByIt(String mode, @TempDir Path directory) throws IOException {
-        Map<String, String> options = Map.of(
-                "com.docker.network.bridge.gateway_mode_ipv4", mode, "com.docker.network.bridge.name", "only4");
+        Map<String, String> options =
+                Map.of("com.docker.network.bridge.gateway_mode_ipv4", mode, "com.docker.network.bridge.name", "only4");
         var subnet = new NetworkRequest.Subnet("10.33.0.0/24", "", "", Map.of());
         LocalNetwork network = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT)
-                .create(new NetworkRequest("four", options, Map.of(), new NetworkRequest.Kind(true, false, false), List.of(subnet)));
+                .create(new NetworkRequest(
+                        "four", options, Map.of(), new NetworkRequest.Kind(true, false, false), List.of(subnet)));
         var attachment = new TaskNetwork.Attachment(network.id(), "10.33.0.2/24", List.of());
-        var inside = new NetworkNamespace(dataplane.attach(container("four", List.of(), attachment)).namespace());
-        String enable = "echo 0 >/proc/sys/net/ipv6/conf/%1$s/disable_ipv6 && ip address add fd00:33::%2$d/64 dev %1$s nodad";
+        var inside = new NetworkNamespace(
+                dataplane.attach(container("four", List.of(), attachment)).namespace());
+        String enable =
+                "echo 0 >/proc/sys/net/ipv6/conf/%1$s/disable_ipv6 && ip address add fd00:33::%2$d/64 dev %1$s nodad";
         Hosts.in(1, "sh", "-c", enable.formatted("only4", 1));
         Hosts.run("nsenter", "--net=" + inside.path(), "sh", "-c", enable.formatted("eth0", 2));
         hosts.serve(Hosts.host(1), "host", 80);

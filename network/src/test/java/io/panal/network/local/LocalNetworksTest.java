@@ -48,7 +48,8 @@ class LocalNetworksTest {
 
     @Test
     void nobodyIsToldToCreateTheDefaultNetworkAgain() throws IOException {
-        assertThat(LocalNetworks.withoutDataplane(directory).defaultNetwork().idleOptions()).isEmpty();
+        assertThat(LocalNetworks.withoutDataplane(directory).defaultNetwork().idleOptions())
+                .isEmpty();
     }
 
     @Test

@@ -67,8 +67,7 @@ class ManualIT {
         Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
                         .lines())
                 .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
-        repository = Files.readString(Path.of(s3.inputReader().readLine()))
-                .replaceFirst("RESTIC_PASSWORD=.*", "RESTIC_PASSWORD=" + UUID.randomUUID());
+        repository = Files.readString(Path.of(s3.inputReader().readLine())).replaceFirst("RESTIC_PASSWORD=.*\n?", "");
     }
 
     @AfterAll
@@ -174,7 +173,7 @@ class ManualIT {
 
     /// Replaces what the reader fills in by the test's own, and PostgreSQL 15 by that of this host's Debian.
     private String inPlace(String line) {
-        if (line.matches("\\w+=YOUR_\\w+")) {
+        if (line.matches("AWS_\\w+=YOUR_\\w+")) {
             return "";
         }
         String hooks = "http://%s:%d/".formatted(place.host(), chat.getAddress().getPort());
@@ -183,6 +182,7 @@ class ManualIT {
                 .replaceAll(address -> place.address("server-" + address.group(1)))
                 .replace("RESTIC_REPOSITORY=s3:https://s3.example.com/backups", repository)
                 .replaceFirst("https://(chat|watch)\\.example\\.com/", hooks)
+                .replace("YOUR_PASSWORD", UUID.randomUUID().toString())
                 .replace("postgres:15", "postgres");
     }
 }
