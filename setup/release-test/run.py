@@ -27,8 +27,8 @@ import traceback
 import checks
 import repository
 import upgrade
-from servers import (CACHE, DEBIAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Skipped, eventually, expect, has_kvm, is_open, note, run,
-                     say, start, start_registry)
+from servers import (CACHE, DEBIAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Server, Skipped, each, eventually, expect, has_kvm, is_open,
+                     note, run, say, start, start_registry)
 
 HERE = pathlib.Path(__file__).resolve().parent
 IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "registry:2"]
@@ -218,10 +218,9 @@ def check_servers(options, results):
 def check_upgrade(options, results):
     """It runs alone: on a busy host, managers lose their elections."""
     attempt("upgrade", upgrade.upgrade, results)
-    for server in upgrade.SERVERS:
-        server.save_journal()
-        if not options.keep:
-            server.remove()
+    each(upgrade.SERVERS, Server.save_journal)
+    if not options.keep:
+        each(upgrade.SERVERS, Server.remove)
 
 
 def inside(options):
