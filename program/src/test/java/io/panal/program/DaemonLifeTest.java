@@ -185,6 +185,34 @@ class DaemonLifeTest {
         }
     }
 
+    /// Gives the host an unknown name, and a name server that never answers.
+    private static final String SILENT_NAME_SERVER = """
+            import os, socket, subprocess, sys
+            socket.sethostname("unlisted")
+            server = socket.socket(type=socket.SOCK_DGRAM)
+            server.bind(("127.0.0.1", 53))
+            server.set_inheritable(True)
+            subprocess.run(["mount", "--bind", sys.argv[1], "/etc/resolv.conf"], check=True)
+            os.execv(sys.argv[2], sys.argv[2:])
+            """;
+
+    @Test
+    void aManagerDoesNotWaitForASilentNameServer() throws Exception {
+        Path settings = Files.writeString(
+                place.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
+        List<String> before = List.of("unshare", "--uts", "python3", "-c", SILENT_NAME_SERVER, settings.toString());
+        try (var daemon = new DaemonProcess(place, Map.of(), before, List.of())) {
+            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+
+            assertThat(daemon.ask(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
+                    .contains("is now a manager");
+
+            assertThat(Files.readAllLines(Path.of("/proc/%d/net/udp".formatted(daemon.pid()))))
+                    .as("a query that still waits for 127.0.0.1:53")
+                    .anyMatch(socket -> socket.contains(" 0100007F:0035 01 "));
+        }
+    }
+
     /// Prints the settings as a container sees them.
     private static final String SEEN = """
             mkdir -p "$2/root/bin" && cp "$(command -v busybox)" "$2/root/bin/busybox"

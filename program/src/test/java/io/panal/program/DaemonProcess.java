@@ -64,6 +64,10 @@ public final class DaemonProcess implements AutoCloseable {
         process = builder.start();
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     Path log() {
         return place.resolve("log");
     }
