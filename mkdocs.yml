@@ -111,6 +111,7 @@ nav:
           - reference/dashboard.md
           - reference/roles.md
           - reference/external-ca.md
+          - reference/migration.md
       - Lab and playground:
           - reference/machines.md
           - reference/playground.md
