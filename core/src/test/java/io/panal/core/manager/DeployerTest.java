@@ -137,7 +137,7 @@ class DeployerTest {
                 Target | container | 'Mounts':[{'Type':'tmpfs','Target':'/dev/x\\n'}]
                 middleware bank-h | labels | 'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.routers.a.middlewares':'bank-h','traefik.http.services.a.loadbalancer.server.port':'80'
                 network host | task | 'Networks':[{'Target':'host'}]
-                DriverOpts | task | 'Networks':[{'Target':'shop_a','DriverOpts':{'com.docker.network.endpoint.ifname':'web0'}}]
+                DriverOpts | task | 'Networks':[{'Target':'shop_a','DriverOpts':{'com.example.option':'1'}}]
                 LogDriver | task | 'LogDriver':{'Name':'syslog','Options':{'syslog-address':'udp://127.0.0.1:514'}}
                 --ports 22 | service | 'EndpointSpec':{'Ports':[{'TargetPort':22,'PublishedPort':22}]}
                 PublishedPort | service | 'EndpointSpec':{'Ports':[{'TargetPort':22}]}
