@@ -88,6 +88,11 @@ class DocumentsTest {
     }
 
     @Test
+    void theSpanishLabHasExactlyTheCommandsOfTheEnglishOne() {
+        assertThat(commands(MANUAL.resolve("es/lab.md"))).isEqualTo(commands(MANUAL.resolve("start/lab.md")));
+    }
+
+    @Test
     void aTestRunsEachPageWithCommandsMarkedSh() {
         String tests = text(Sources.ending("IT.java"));
 

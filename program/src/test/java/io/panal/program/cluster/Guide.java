@@ -20,13 +20,16 @@ import java.util.stream.Stream;
 /// before long, and `once ...` that it succeeds before long. Other commands must succeed at once.
 /// A block with a `title` becomes the file of that name. A block marked `text` right after commands is their output.
 final class Guide {
+    /// A line before a script whose commands wait for a database or a Java application to start.
+    static final String LONGER_WAITS = "wait_seconds=150\n";
+
     private static final String PRELUDE = """
             set -eu
             exec 2>&1
             failed() { echo "guide: $1"; exit 1; }
             refused() { if eval "$1"; then failed "was not refused: $1"; fi; }
             until_well() {
-                end=$(($(date +%s) + 150))
+                end=$(($(date +%s) + ${wait_seconds:-90}))
                 until eval "$1"; do
                     [ "$(date +%s)" -lt "$end" ] || failed "did not come true: $2: $said"
                     command sleep 0.5

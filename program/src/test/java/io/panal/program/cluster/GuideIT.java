@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,9 +44,11 @@ class GuideIT {
         int end = page.indexOf("## 10. Clean up");
         // The challenge writes files beside its sources.
         Commands.run("cp", "-R", "../examples", place.storage().toString()).must();
-        String script = Stream.of(page.subList(0, end), Files.readAllLines(CHALLENGE), page.subList(end, page.size()))
-                .map(part -> Guide.script(part, place.storage(), this::inPlace))
-                .collect(Collectors.joining());
+        String script = Guide.script(page.subList(0, end), place.storage(), this::inPlace)
+                + Guide.LONGER_WAITS
+                + Guide.script(Files.readAllLines(CHALLENGE), place.storage(), this::inPlace)
+                + "unset wait_seconds\n"
+                + Guide.script(page.subList(end, page.size()), place.storage(), this::inPlace);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
         Ran ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);

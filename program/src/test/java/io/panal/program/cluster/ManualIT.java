@@ -155,7 +155,8 @@ class ManualIT {
                     Path.of("/root"),
                     line -> inPlace(line).replace("--token TOKEN", "--token " + token));
             String server = first(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
-            printed += place.inside(server, script, Duration.ofMinutes(10)).must() + "\n";
+            printed += place.inside(server, Guide.LONGER_WAITS + script, Duration.ofMinutes(10))
+                            .must() + "\n";
         }
         for (int i = 0; i < SERVERS.size(); i++) {
             String real = place.address(SERVERS.get(i));
