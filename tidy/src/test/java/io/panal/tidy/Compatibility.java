@@ -53,8 +53,8 @@ final class Compatibility {
 
             The table has the keys that Docker 28.5 honours in a network's `Options` and `IPAM.Options`, and in the `DriverOpts` of endpoints and
             attachments (`OptionKeys`). Other keys are stored and ignored, as in Docker, with a warning where the answer has one.
-            The options of volumes and logs are honoured or refused, unknown ones too, as in Docker. The exceptions are `mode`, `max-buffer-size` and
-            `compress` of logs, which are accepted: a log never delays a container, and Panal does not compress log files.
+            The options of volumes and logs are honoured or refused, unknown ones too, as in Docker. The exceptions are `mode` and `max-buffer-size`
+            of logs, which are accepted: a log never delays a container.
 
             | options of | key | |
             |---|---|---|

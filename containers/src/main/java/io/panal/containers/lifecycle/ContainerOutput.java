@@ -139,6 +139,7 @@ final class ContainerOutput {
     void close() throws IOException {
         endTaps();
         log.close();
+        log.stopCompressing();
         try {
             if (forwarding.isPresent()) {
                 boolean _ = forwarding.get().join(DRAIN_TIMEOUT);

@@ -3,6 +3,7 @@ package io.panal.containers.logs;
 import io.panal.containers.plan.LogPlan;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,16 +17,20 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The log of one container: a current file in the form of [LogLines], and older ones with the suffixes `.1`, `.2`
-/// and so on.
+/// and so on. If the plan says so, the older ones become [CompressedFiles].
 ///
 /// One thread appends. Any number of threads read and follow.
 public final class LogFile implements Closeable {
+    private static final System.Logger LOG = System.getLogger(LogFile.class.getName());
     private static final int MOST_BUFFERED_BYTES = 256 << 10;
+    private static final Set<StandardOpenOption> ANEW =
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
 
     /// Longer lines are split, as in Docker.
     static final int LONGEST_LINE_BYTES = 16 << 10;
@@ -34,6 +39,9 @@ public final class LogFile implements Closeable {
     ///
     /// @param generation increases with each new file, so that a reader finds the next one
     record Part(long generation, FileChannel channel) {}
+
+    /// One file of the log as it is on the disk.
+    private record Stored(long generation, FileChannel channel, boolean isCompressed) {}
 
     /// The bytes of a stream after its last line end.
     private static final class Unfinished {
@@ -60,6 +68,10 @@ public final class LogFile implements Closeable {
     private long size;
     private long generation;
     private boolean ended = true;
+    /// Whether the compressing thread may change the log's files.
+    private boolean mayCompress;
+    /// Whether the log waits for that thread.
+    private boolean isQueued;
 
     /// @param lines buffer of the appending thread, which may also use it for other logs
     public LogFile(Path path, LogPlan plan, LogLines lines) {
@@ -77,6 +89,7 @@ public final class LogFile implements Closeable {
         lock.lock();
         try {
             ended = false;
+            mayCompress = plan.compresses();
         } finally {
             lock.unlock();
         }
@@ -109,6 +122,16 @@ public final class LogFile implements Closeable {
             if (open != null) {
                 open.close();
             }
+        }
+    }
+
+    /// Gives up a compression that has not finished. After this and [#close], the files can be deleted.
+    public void stopCompressing() {
+        lock.lock();
+        try {
+            mayCompress = false;
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -223,14 +246,89 @@ public final class LogFile implements Closeable {
     private void rotate(FileChannel full) throws IOException {
         full.close();
         channel = null;
+        Files.deleteIfExists(aged(plan.maxFiles() - 1));
+        Files.deleteIfExists(compressed(plan.maxFiles() - 1));
         for (int age = plan.maxFiles() - 1; age > 0; age--) {
             if (Files.exists(aged(age - 1))) {
                 Files.move(aged(age - 1), aged(age), StandardCopyOption.REPLACE_EXISTING);
             }
+            if (Files.exists(compressed(age - 1))) {
+                Files.move(compressed(age - 1), compressed(age), StandardCopyOption.REPLACE_EXISTING);
+            }
         }
-        Files.deleteIfExists(path);
         generation++;
         var _ = opened();
+        queueCompression();
+    }
+
+    private void queueCompression() {
+        if (mayCompress && !isQueued) {
+            isQueued = true;
+            CompressedFiles.THREAD.execute(this::compressOne);
+        }
+    }
+
+    /// Compresses one older file, and then lets other logs take their turn. After a failure the file stays as it
+    /// is, and the next rotation tries again.
+    private void compressOne() {
+        Path partial = path.resolveSibling("compressing.tmp");
+        try {
+            Optional<Compression> begun = beginCompression(partial);
+            if (begun.isPresent()) {
+                try (var plain = begun.get().plain();
+                        var out = begun.get().out()) {
+                    CompressedFiles.compress(plain, out);
+                }
+                endCompression(begun.get().generation(), partial);
+            }
+        } catch (IOException failed) {
+            boolean _ = partial.toFile().delete();
+            LOG.log(Level.WARNING, () -> "cannot compress a log path=%s reason=%s".formatted(path, failed));
+        }
+    }
+
+    private record Compression(long generation, FileChannel plain, FileChannel out) {}
+
+    private Optional<Compression> beginCompression(Path partial) throws IOException {
+        lock.lock();
+        try {
+            isQueued = false;
+            for (int age = 1; mayCompress && age < plan.maxFiles(); age++) {
+                if (Files.exists(aged(age))) {
+                    var plain = FileChannel.open(aged(age));
+                    try {
+                        return Optional.of(new Compression(generation - age, plain, FileChannel.open(partial, ANEW)));
+                    } catch (IOException failed) {
+                        plain.close();
+                        throw failed;
+                    }
+                }
+            }
+            return Optional.empty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Rotations may have renamed or deleted the file meanwhile.
+    private void endCompression(long ofGeneration, Path partial) throws IOException {
+        lock.lock();
+        try {
+            long age = generation - ofGeneration;
+            if (mayCompress && age < plan.maxFiles()) {
+                Files.move(partial, compressed(age), StandardCopyOption.ATOMIC_MOVE);
+                Files.delete(aged(age));
+            } else if (mayCompress) {
+                Files.delete(partial);
+            }
+            queueCompression();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Path compressed(long age) {
+        return CompressedFiles.of(aged(age));
     }
 
     private Path aged(long age) {
@@ -239,18 +337,50 @@ public final class LogFile implements Closeable {
 
     /// All current files of the log, oldest first. The caller closes them.
     List<Part> parts() throws IOException {
-        lock.lock();
+        var stored = new ArrayList<Stored>();
+        var parts = new ArrayList<Part>();
         try {
-            var parts = new ArrayList<Part>();
-            for (int age = plan.maxFiles() - 1; age >= 0; age--) {
-                if (Files.exists(aged(age))) {
-                    parts.add(new Part(generation - age, FileChannel.open(aged(age))));
+            lock.lock();
+            try {
+                for (int age = plan.maxFiles() - 1; age >= 0; age--) {
+                    stored(generation - age).ifPresent(stored::add);
                 }
+            } finally {
+                lock.unlock();
+            }
+            for (var file : stored) {
+                parts.add(readable(file));
             }
             return parts;
-        } finally {
-            lock.unlock();
+        } catch (IOException failed) {
+            for (var file : stored) {
+                file.channel().close();
+            }
+            for (var part : parts) {
+                part.channel().close();
+            }
+            throw failed;
         }
+    }
+
+    /// After a crash, a file may be there in both forms. They have the same lines.
+    private Optional<Stored> stored(long ofGeneration) throws IOException {
+        long age = generation - ofGeneration;
+        for (Path file : List.of(aged(age), compressed(age))) {
+            if (Files.exists(file)) {
+                return Optional.of(new Stored(ofGeneration, FileChannel.open(file), !file.equals(aged(age))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Call this without the lock, because it may take long.
+    private Part readable(Stored file) throws IOException {
+        return new Part(
+                file.generation(),
+                file.isCompressed()
+                        ? CompressedFiles.decompress(file.channel(), path.resolveSibling(""))
+                        : file.channel());
     }
 
     /// Waits until there is something to read after a position.
@@ -259,28 +389,30 @@ public final class LogFile implements Closeable {
     /// @param position the end of what it has read
     /// @return the same part if it has grown, or the next one; empty at the log's end
     Optional<Part> next(Optional<Part> part, long position) throws IOException, InterruptedException {
+        Optional<Stored> following;
         lock.lockInterruptibly();
         try {
             while (true) {
-                var following = following(part.map(Part::generation).orElse(-1L));
                 if (part.isPresent() && part.get().channel().size() > position) {
                     return part;
                 }
+                following = following(part.map(Part::generation).orElse(-1L));
                 if (following.isPresent() || ended) {
-                    return following;
+                    break;
                 }
                 grown.await();
             }
         } finally {
             lock.unlock();
         }
+        return following.isEmpty() ? Optional.empty() : Optional.of(readable(following.get()));
     }
 
-    private Optional<Part> following(long after) throws IOException {
-        for (long next = after + 1; next <= generation; next++) {
-            var file = aged(generation - next);
-            if (generation - next < plan.maxFiles() && Files.exists(file)) {
-                return Optional.of(new Part(next, FileChannel.open(file)));
+    private Optional<Stored> following(long after) throws IOException {
+        for (long next = Math.max(after, generation - plan.maxFiles()) + 1; next <= generation; next++) {
+            Optional<Stored> file = stored(next);
+            if (file.isPresent()) {
+                return file;
             }
         }
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.panal.containers.plan;
 
 import io.panal.containers.forwarding.LogSource;
 import io.panal.containers.forwarding.Receivers;
+import io.panal.core.text.Booleans;
 import io.panal.core.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     private static final Pattern WORD = Pattern.compile("\\{\\{\\s*\\.([A-Za-z]+)\\s*}}");
     private static final int SHORT_ID = 12;
 
-    /// Options that need no action: a log never delays a container, and Panal does not compress files.
-    private static final List<String> ALWAYS_SO = List.of("mode", "max-buffer-size", "compress");
+    /// Options of the driver `local`. The first two need no action, because a log never delays a container.
+    private static final List<String> OF_LOCAL = List.of("mode", "max-buffer-size", "compress");
 
     /// Options of all drivers except `local`.
     private static final List<String> COMMON =
@@ -72,7 +73,17 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                                 ContainersException.Reason.INVALID, "invalid size: '%s'".formatted(size))),
                 count(said("max-file", usual)),
                 attributes.isEmpty() ? Optional.empty() : Optional.of(attributes),
-                isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty());
+                isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty(),
+                compress());
+    }
+
+    private Optional<Boolean> compress() throws ContainersException {
+        String text = said("compress", Map.of());
+        Optional<Boolean> wanted = Booleans.parse(text);
+        if (wanted.isEmpty() && !text.isEmpty()) {
+            throw invalid("invalid value for compress: \"%s\": expected true or false".formatted(text));
+        }
+        return wanted;
     }
 
     private LogPlan.Forwarding forwarding(Subject subject, Map<String, String> attributes) {
@@ -106,7 +117,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
             throw invalid("logger: no log driver named '%s' is registered%s".formatted(driver, others));
         }
         for (String option : new TreeMap<>(options).keySet()) {
-            boolean known = OF_FILES.contains(option) || (isLocal ? ALWAYS_SO : COMMON).contains(option);
+            boolean known = OF_FILES.contains(option) || (isLocal ? OF_LOCAL : COMMON).contains(option);
             if (!known) {
                 throw invalid("unknown log opt '%s' for %s"
                         .formatted(option, isLocal ? "log driver local" : "json-file log driver"));

@@ -18,19 +18,26 @@ import java.util.stream.Collectors;
 /// @param maxFiles number of files, including the current one; at least 1
 /// @param attributes stored with each line; empty for none
 /// @param forwarding where the lines are also sent; empty for nowhere
+/// @param compress the option of that name; empty if it was not given
 public record LogPlan(
         boolean kept,
         long maxBytes,
         int maxFiles,
         Optional<Map<String, String>> attributes,
-        Optional<Forwarding> forwarding) {
+        Optional<Forwarding> forwarding,
+        Optional<Boolean> compress) {
     /// A log driver that forwards lines.
     ///
     /// @param sender how the receiver identifies the container
     public record Forwarding(String driver, Map<String, String> options, LogSource sender) {}
 
     public LogPlan(boolean kept, long maxBytes, int maxFiles) {
-        this(kept, maxBytes, maxFiles, Optional.empty(), Optional.empty());
+        this(kept, maxBytes, maxFiles, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /// Whether all files but the current one are compressed.
+    public boolean compresses() {
+        return compress.orElse(false);
     }
 
     /// One file of unlimited size.

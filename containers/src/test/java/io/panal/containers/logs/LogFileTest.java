@@ -15,7 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,9 +172,79 @@ class LogFileTest {
                 .containsExactly("early\n");
     }
 
+    private static LogPlan rotated(String size, int files, String compress) throws IOException {
+        return new LogDriverOptions(
+                        "json-file", Map.of("max-size", size, "max-file", String.valueOf(files), "compress", compress))
+                .plan(new LogDriverOptions.Subject("", "", "", "", Map.of(), List.of()));
+    }
+
+    private List<String> files() throws IOException {
+        try (var all = Files.list(directory)) {
+            return all.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    /// Each turn of the thread compresses one file, and the log then queues again.
+    private static void awaitCompression(int files) {
+        for (int turn = 0; turn <= files; turn++) {
+            CompletableFuture.runAsync(() -> {}, CompressedFiles.THREAD).join();
+        }
+    }
+
     @Test
-    void aFollowerSeesEachLineOnceOverRotations() throws Exception {
-        var log = log(new LogPlan(true, 4000, 100));
+    void olderFilesAreCompressedAndStillRead() throws IOException {
+        var log = log(rotated("4000", 3, "true"));
+        for (int i = 0; i < 500; i++) {
+            print(log, i + "\n");
+        }
+        log.close();
+        awaitCompression(3);
+
+        assertThat(files()).containsExactly("a.log", "a.log.1.gz", "a.log.2.gz");
+        try (var in = new GZIPInputStream(Files.newInputStream(directory.resolve("a.log.1.gz")))) {
+            assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                    .hasSizeGreaterThanOrEqualTo(4000)
+                    .startsWith("{\"log\":");
+        }
+        List<String> all = read(log, LogQuery.all());
+        assertThat(all)
+                .hasSizeGreaterThan(100)
+                .isEqualTo(IntStream.range(500 - all.size(), 500)
+                        .mapToObj(i -> i + "\n")
+                        .toList());
+        assertThat(read(log, new LogQuery(true, true, Optional.empty(), Optional.empty(), 90, false)))
+                .isEqualTo(all.subList(all.size() - 90, all.size()));
+        assertThat(files()).as("reading leaves nothing").hasSize(3);
+    }
+
+    @Test
+    void aFileThatACrashHasLeftInBothFormsIsReadOnce() throws IOException {
+        var before = log(rotated("10", 3, "false"));
+        print(before, "one\n");
+        before.close();
+        try (var out = new GZIPOutputStream(Files.newOutputStream(directory.resolve("a.log.1.gz")))) {
+            Files.copy(directory.resolve("a.log.1"), out);
+        }
+        Files.writeString(directory.resolve("compressing.tmp"), "half".repeat(1000));
+
+        var log = log(rotated("10", 3, "true"));
+        assertThat(read(log, LogQuery.all())).containsExactly("one\n");
+        print(log, "two\n");
+        awaitCompression(3);
+
+        assertThat(files()).containsExactly("a.log", "a.log.1.gz", "a.log.2.gz");
+        assertThat(read(log, LogQuery.all())).containsExactly("one\n", "two\n");
+    }
+
+    @Test
+    void compressIsTrueOrFalse() {
+        assertThatThrownBy(() -> rotated("1m", 3, "gzip")).hasMessageContaining("expected true or false");
+    }
+
+    @ParameterizedTest(name = "compress={0}")
+    @ValueSource(strings = {"false", "true"})
+    void aFollowerSeesEachLineOnceOverRotations(String compress) throws Exception {
+        var log = log(rotated("4000", 100, compress));
         var seen = new CopyOnWriteArrayList<String>();
         var follower = Thread.ofVirtual().start(() -> follow(log, seen));
 
@@ -179,6 +253,7 @@ class LogFileTest {
         }
         log.close();
         follower.join();
+        awaitCompression(100);
 
         var expected = new ArrayList<String>();
         for (int i = 0; i < 500; i++) {
