@@ -205,7 +205,13 @@ final class SimulatedManagerRole {
             case Upward.Hosts word ->
                 ask(
                         new Command.HostGuest(
-                                word.guest(), node, word.container(), word.network(), word.names(), word.address()),
+                                word.guest(),
+                                node,
+                                word.container(),
+                                word.network(),
+                                word.names(),
+                                word.address(),
+                                word.disablesIpv6()),
                         _ -> {});
             case Upward.Drops(var guests) -> ask(new Command.DropGuests(node, guests), _ -> {});
             case Upward.OfImages _ -> throw new IllegalStateException("simulated nodes have no images");

@@ -1,5 +1,6 @@
 package io.panal.containers.plan;
 
+import io.panal.core.model.ContainerSpec;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ public record SecurityPlan(
 
     /// Whether its kernel parameters switch IPv6 off on all interfaces.
     public boolean disablesIpv6() {
-        return !sysctls.getOrDefault("net.ipv6.conf.all.disable_ipv6", "0").equals("0");
+        return ContainerSpec.disablesIpv6(sysctls);
     }
 
     /// Docker's defaults.

@@ -122,9 +122,17 @@ public record NetworkOrders(
     public record Peer(String ip, String host) {}
 
     /// @param names the first one is the name of the address
-    public record Named(String ip, List<String> names) {
+    /// @param lacksIpv6 see [Backend]
+    public record Named(
+            String ip,
+            List<String> names,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksIpv6) {
         public Named {
             names = List.copyOf(names);
+        }
+
+        public Named(String ip, List<String> names) {
+            this(ip, names, false);
         }
     }
 
@@ -192,19 +200,21 @@ public record NetworkOrders(
     /// @param others its other names: the container's short id, and its host name
     /// @param former the routes whose port an update changes, as they were; only for a task that it will replace
     /// @param lacksPorts whether it has started before its service's first published port, and cannot answer there
+    /// @param lacksIpv6 whether the network has IPv6, and it has no such address
     public record Backend(
             String name,
             String ip,
             List<String> others,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> former,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksPorts) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksPorts,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksIpv6) {
         public Backend {
             others = others == null ? List.of() : List.copyOf(others);
             former = List.copyOf(former);
         }
 
         public Backend(String name, String ip, List<String> others) {
-            this(name, ip, others, List.of(), false);
+            this(name, ip, others, List.of(), false, false);
         }
 
         /// The task's id.

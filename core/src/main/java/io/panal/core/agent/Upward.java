@@ -75,7 +75,9 @@ public sealed interface Upward {
     /// @param network its name or id
     /// @param names of the container; its own name comes first
     /// @param address the requested address; empty for any
-    record Hosts(Id<Guest> guest, String container, String network, List<String> names, String address)
+    /// @param disablesIpv6 whether the container has no use for such an address
+    record Hosts(
+            Id<Guest> guest, String container, String network, List<String> names, String address, boolean disablesIpv6)
             implements Upward {
         public Hosts {
             Objects.requireNonNull(guest, "a container's attachment needs an id");

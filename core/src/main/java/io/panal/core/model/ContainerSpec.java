@@ -62,6 +62,11 @@ public record ContainerSpec(
         ulimits = List.copyOf(ulimits);
     }
 
+    /// Whether these kernel parameters of a container switch IPv6 off on all of its interfaces.
+    public static boolean disablesIpv6(Map<String, String> sysctls) {
+        return !sysctls.getOrDefault("net.ipv6.conf.all.disable_ipv6", "0").equals("0");
+    }
+
     /// The same container with other secrets and configs.
     public ContainerSpec holding(List<SecretReference> otherSecrets, List<ConfigReference> otherConfigs) {
         return new ContainerSpec(

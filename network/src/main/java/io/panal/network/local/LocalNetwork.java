@@ -175,6 +175,11 @@ public record LocalNetwork(
                 .toList();
     }
 
+    /// Whether the network has this family, and routes it.
+    public boolean isRouted(boolean ipv6) {
+        return isRouted(family -> family == ipv6);
+    }
+
     /// Whether the network has some of these families, and routes all of those.
     ///
     /// @param families tests `true` for IPv6

@@ -200,15 +200,16 @@ public final class SwarmAttachments {
     /// @param owner id of the container's network, see [TaskNetwork#standaloneId]
     /// @param network name or id
     /// @param names of the container in the network, its own first
+    /// @param hasIpv6 false if IPv6 is switched off on the interface
     /// @throws InvalidNetworkException with the reason for the user
-    public Lease lease(String owner, String network, RequestedAddresses requested, List<String> names)
+    public Lease lease(String owner, String network, RequestedAddresses requested, List<String> names, boolean hasIpv6)
             throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Lease lease;
         lock.lock();
         try {
             attaching.add(owner);
-            lease = leaseFromLeader(owner, network, requested, names, deadline);
+            lease = leaseFromLeader(owner, network, requested, names, hasIpv6, deadline);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("context canceled");
@@ -223,7 +224,12 @@ public final class SwarmAttachments {
     }
 
     private Lease leaseFromLeader(
-            String owner, String network, RequestedAddresses requested, List<String> names, long deadline)
+            String owner,
+            String network,
+            RequestedAddresses requested,
+            List<String> names,
+            boolean hasIpv6,
+            long deadline)
             throws IOException, InterruptedException {
         var _ = await(() -> !isStarting, deadline);
         Optional<Lease> existing = find(owner, network, names);
@@ -239,7 +245,7 @@ public final class SwarmAttachments {
                             .formatted(network));
         }
         Id<Guest> id = leader.get().newId();
-        Upward.Hosts request = new Upward.Hosts(id, owner, network, names, requested.ipv4());
+        Upward.Hosts request = new Upward.Hosts(id, owner, network, names, requested.ipv4(), !hasIpv6);
         requests.put(id, request);
         leader.get().send(request);
         try {
@@ -416,7 +422,11 @@ public final class SwarmAttachments {
         String address = Cidr.shown(Cidr.of(attachment.addressCidr()).address());
         try {
             Lease lease = lease(
-                    key.owner(), key.networkId(), new RequestedAddresses(address, "", List.of()), attachment.aliases());
+                    key.owner(),
+                    key.networkId(),
+                    new RequestedAddresses(address, "", List.of()),
+                    attachment.aliases(),
+                    attachment.hasIpv6());
             LOG.log(Level.INFO, () -> "lease renewed owner=%s network=%s".formatted(key.owner(), lease.network()));
         } catch (InvalidNetworkException refused) {
             LOG.log(

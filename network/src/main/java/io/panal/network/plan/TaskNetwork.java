@@ -115,7 +115,7 @@ public record TaskNetwork(
             this(networkId, addressCidr, aliases, List.of());
         }
 
-        boolean hasIpv6() {
+        public boolean hasIpv6() {
             return Stream.concat(Stream.of(addressCidr), moreAddresses.stream()).anyMatch(own -> own.contains(":"));
         }
 

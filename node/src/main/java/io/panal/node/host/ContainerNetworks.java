@@ -143,11 +143,10 @@ public final class ContainerNetworks {
             boolean leadsOut = false;
             for (EndpointSettings endpoint : endpoints) {
                 List<String> called = endpoint.names(id, wishes.name(), own.hostname());
+                boolean hasIpv6 = !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
                 Optional<LocalNetwork> here = here(endpoint.network());
                 if (here.isPresent()) {
                     refuseMac(endpoint, here.get());
-                    boolean hasIpv6 =
-                            !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
                     List<String> addresses =
                             here.get().usable(leases.getOrDefault(here.get().id(), List.of()), hasIpv6);
                     attachments.add(new TaskNetwork.Attachment(
@@ -164,7 +163,7 @@ public final class ContainerNetworks {
                     refuseMac(endpoint);
                     refuseForSwarm(endpoint);
                     SwarmAttachments.Lease lease =
-                            this.attachments.lease(name(id), endpoint.network(), endpoint.addresses(), called);
+                            this.attachments.lease(name(id), endpoint.network(), endpoint.addresses(), called, hasIpv6);
                     leadsOut |= !lease.internal();
                     List<String> addresses = lease.addresses();
                     attachments.add(new TaskNetwork.Attachment(
@@ -280,6 +279,13 @@ public final class ContainerNetworks {
         return network.isPresent()
                 ? network.get().publishedOn()
                 : Optional.of("").filter(_ -> isOfSwarm(details));
+    }
+
+    /// Whether the network that leads outside routes a family of addresses, so that the host has no port in it.
+    public boolean isRouted(ContainerDetails details, boolean ipv6) {
+        return published(details.endpoints())
+                .filter(network -> network.isRouted(ipv6))
+                .isPresent();
     }
 
     private boolean isOfSwarm(ContainerDetails details) {

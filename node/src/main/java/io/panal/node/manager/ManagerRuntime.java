@@ -499,7 +499,13 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private void attachContainer(NodeSession from, Id<Node> node, Upward.Hosts request) {
         Command command = new Command.HostGuest(
-                request.guest(), node, request.container(), request.network(), request.names(), request.address());
+                request.guest(),
+                node,
+                request.container(),
+                request.network(),
+                request.names(),
+                request.address(),
+                request.disablesIpv6());
         try {
             Answer answer = ask(command, TIMEOUT);
             from.send(Codec.BINARY.write(response(request.guest(), answer)));

@@ -129,11 +129,17 @@ final class NetworkPlans {
                 service.aliases(),
                 service.vip().isEmpty()
                         ? List.of()
-                        : withIpv6(service.vip(), ipv6).toList(),
+                        : withIpv6(service.vip(), lacksIpv6(service) ? List.of() : ipv6)
+                                .toList(),
                 service.backends().stream()
-                        .flatMap(backend ->
-                                withIpv6(backend.ip(), ipv6).map(ip -> new OverlayNetwork.Backend(ip, names(backend))))
+                        .flatMap(backend -> withIpv6(backend.ip(), backend.lacksIpv6() ? List.of() : ipv6)
+                                .map(ip -> new OverlayNetwork.Backend(ip, names(backend))))
                         .toList());
+    }
+
+    /// Whether a virtual address of IPv6 would lead to none of its tasks.
+    private static boolean lacksIpv6(NetworkOrders.Balanced service) {
+        return !service.backends().isEmpty() && service.backends().stream().allMatch(NetworkOrders.Backend::lacksIpv6);
     }
 
     /// Publishes the name of a container without a service like a service with one task and no virtual address.
@@ -143,7 +149,7 @@ final class NetworkPlans {
                 names.getFirst(),
                 names.subList(1, names.size()),
                 List.of(),
-                withIpv6(container.ip(), ipv6)
+                withIpv6(container.ip(), container.lacksIpv6() ? List.of() : ipv6)
                         .map(ip -> new OverlayNetwork.Backend(ip, List.of(names.getFirst())))
                         .toList());
     }

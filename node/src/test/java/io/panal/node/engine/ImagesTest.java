@@ -258,6 +258,10 @@ class ImagesTest extends OnOneEngine {
         assertThat(docker("ps", "-f", "expose=88", "--format", "{{.Names}} {{.Ports}}"))
                 .startsWith("spelled ")
                 .contains("->80/tcp");
+        assertThat(docker("ps", "-f", "expose=83", "--format", "{{.Names}}"))
+                .as("a port that only the image exposes")
+                .isEqualTo("spelled\n");
+        assertThat(docker("ps", "-q", "-f", "expose=83/udp")).isEmpty();
         docker("rm", "-f", "spelled", "capitals");
         docker("rmi", "foreign", "changed", "capitals");
     }

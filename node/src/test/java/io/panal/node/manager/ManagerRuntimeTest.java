@@ -238,7 +238,7 @@ class ManagerRuntimeTest {
     @Test
     void requestsWithThousandsOfShortNamesDoNotWait() {
         for (int i = 0; i <= 200; i++) {
-            say(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), ""));
+            say(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
         }
         for (int i = 0; i < 200; i++) {
             say(new Upward.Drops(List.of()));

@@ -247,6 +247,17 @@ class BridgeNetworkIT {
     }
 
     @Test
+    void portsAreShownOnlyForTheFamilyThatIsNotRouted() {
+        String mode = "com.docker.network.bridge.gateway_mode_ipv6=routed";
+        docker("network", "create", "-o", mode, "--ipv6", "--subnet", "fd64:40ce::/64", "--label", "it=bridge", "half")
+                .must();
+
+        run("half", "--network", "half", "-p", "18480:80", "-p", "[::1]:18481:81");
+
+        assertThat(docker("port", "half").must()).isEqualTo("80/tcp -> 0.0.0.0:18480");
+    }
+
+    @Test
     void aBridgeThatSomebodyDeletesComesBack() {
         run("stranger");
         Eventually.is("the page behind the port", "web", this::fetch);

@@ -164,6 +164,50 @@ class OverlayIT {
     }
 
     @Test
+    void tasksAndContainersWithoutIpv6HaveNoSuchAddress() {
+        network("dual", "--ipv6", "--attachable", "--subnet=fd00:64::/64", "--subnet=10.64.0.0/24");
+        String off = "--sysctl=net.ipv6.conf.all.disable_ipv6=1";
+        String busybox = cluster.image("busybox");
+        docker(
+                        "service",
+                        "create",
+                        "-d",
+                        "--name=four",
+                        "--network=dual",
+                        "--label",
+                        LABEL,
+                        "--replicas=2",
+                        off,
+                        busybox,
+                        "sh",
+                        "-c",
+                        SERVE)
+                .must();
+        service("asker", "dual", 1, "sleep 10000");
+        cluster.awaitRunning("four", 2);
+        cluster.awaitRunning("asker", 1);
+        docker("run", "-d", "--name=lone", "--network=dual", off, busybox, "sleep", "10000")
+                .must();
+        try {
+            for (String name : List.of("four", "tasks.four", "lone")) {
+                Eventually.asserted(
+                        () -> assertThat(inTask("asker", "nslookup", name).said())
+                                .as(name)
+                                .contains("10.64.0.")
+                                .doesNotContain("fd00:64"));
+            }
+            Eventually.asserted(
+                    () -> inTask("asker", "wget", "-qO-", "http://four/").must());
+            assertThat(inTask("asker", "nslookup", "asker").said()).contains("fd00:64::");
+            assertThat(docker("inspect", "-f", "{{.NetworkSettings.Networks.dual.GlobalIPv6Address}}", "lone")
+                            .must())
+                    .isEmpty();
+        } finally {
+            docker("rm", "-f", "lone");
+        }
+    }
+
+    @Test
     void tasksOfAnInternalNetworkFindEachOtherAndNobodyOutside() {
         network("inner", "--internal");
         docker(

@@ -2,6 +2,7 @@ package io.panal.core.manager.allocator;
 
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -128,6 +129,11 @@ public final class Allocator {
             // could reach networks that it should not reach.
             return task.waitingBecause("network %s not found".formatted(missing.get()), turn.now());
         }
+        boolean disablesIpv6 = view.revisions()
+                .find(task.origin().revision())
+                .flatMap(revision -> revision.spec().containerSpec())
+                .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
+                .isPresent();
         List<Task.Attachment> given = new ArrayList<>();
         for (Id<Network> id : Attachments.wantedBy(service.get(), view)) {
             Network network = view.networks().require(id);
@@ -142,9 +148,16 @@ public final class Allocator {
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             boolean forRoutes = network.spec().ingress()
                     && service.get().spec().ingressPorts().isEmpty();
-            given.add(new Task.Attachment(id, own.get(), aliases, forRoutes));
+            given.add(new Task.Attachment(id, usable(own.get(), disablesIpv6), aliases, forRoutes));
         }
         return task.allocated(given, turn.now());
+    }
+
+    /// The addresses that a container gets of those that are its own.
+    ///
+    /// @param own IPv4 first
+    public static List<String> usable(List<String> own, boolean disablesIpv6) {
+        return disablesIpv6 ? List.of(own.getFirst()) : own;
     }
 
     /// The message that a network has no free address, with numbers.

@@ -130,10 +130,23 @@ public sealed interface Command {
     /// @param network its name or id
     /// @param names of the container; its own name comes first
     /// @param address the requested address, without prefix length; empty for any
-    record HostGuest(Id<Guest> id, Id<Node> node, String container, String network, List<String> names, String address)
+    /// @param disablesIpv6 whether it has no use for such an address
+    record HostGuest(
+            Id<Guest> id,
+            Id<Node> node,
+            String container,
+            String network,
+            List<String> names,
+            String address,
+            boolean disablesIpv6)
             implements Command {
         public HostGuest {
             names = List.copyOf(names);
+        }
+
+        public HostGuest(
+                Id<Guest> id, Id<Node> node, String container, String network, List<String> names, String address) {
+            this(id, node, container, network, names, address, false);
         }
     }
 

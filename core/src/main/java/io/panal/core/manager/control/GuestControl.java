@@ -92,7 +92,8 @@ public final class GuestControl {
                 command.id(),
                 command.node(),
                 command.container(),
-                new Task.Attachment(network.id(), given.get(), command.names())));
+                new Task.Attachment(
+                        network.id(), Allocator.usable(given.get(), command.disablesIpv6()), command.names())));
         return Answers.done(command.id());
     }
 

@@ -220,8 +220,12 @@ final class Mesh {
         return view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
                 .map(guest -> new Named(
-                        address(guest.attachment()), guest.attachment().aliases()))
+                        address(guest.attachment()), guest.attachment().aliases(), lacksIpv6(guest.attachment())))
                 .collect(Collectors.toUnmodifiableList());
+    }
+
+    private boolean lacksIpv6(Task.Attachment attachment) {
+        return network.spec().enableIpv6() && attachment.addresses().size() == 1;
     }
 
     /// Replaces what is known of a task among its service's backends.
@@ -262,7 +266,10 @@ final class Mesh {
                                     attachment(task.networksAttachments())
                                                     .filter(Task.Attachment::forRoutes)
                                                     .isPresent()
-                                            && !service.spec().ingressPorts().isEmpty()))));
+                                            && !service.spec().ingressPorts().isEmpty(),
+                                    attachment(task.networksAttachments())
+                                            .filter(this::lacksIpv6)
+                                            .isPresent()))));
         }
         return Optional.of(new Member(
                 node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));

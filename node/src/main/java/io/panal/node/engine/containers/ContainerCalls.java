@@ -95,6 +95,7 @@ public final class ContainerCalls {
             if ((all || limit > 0 || isLive)
                     && ContainerFilters.fits(container, filters)
                     && isBetween(container, filters)
+                    && isExposing(container, filters)
                     && (limit == 0 || shown.size() < limit)) {
                 shown.add(container);
             }
@@ -107,6 +108,11 @@ public final class ContainerCalls {
             OlderContainers.list(node, call.version());
             return node;
         });
+    }
+
+    private boolean isExposing(Container container, Filters filters) throws IOException {
+        return filters.all("expose").isEmpty()
+                || ContainerFilters.exposed(container, containerJson.portsOfImage(container), filters);
     }
 
     private boolean isBetween(Container container, Filters filters) throws IOException {

@@ -91,8 +91,7 @@ final class ContainerFilters {
                 && isTask(container.isOfTask(), filters)
                 && mounted(container, filters)
                 && networked(container, filters)
-                && published(container, filters)
-                && exposed(container, filters);
+                && published(container, filters);
     }
 
     private static boolean isTask(boolean is, Filters filters) {
@@ -108,14 +107,15 @@ final class ContainerFilters {
                                         isAmong(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
     }
 
-    /// Matches ports of the container, in the same formats.
-    private static boolean exposed(Container container, Filters filters) {
+    /// Matches ports of the container, in the same formats. [#fits] leaves this filter out, because it needs the
+    /// image.
+    ///
+    /// @param ofImage exposed ports, `port/protocol`
+    static boolean exposed(Container container, List<String> ofImage, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
-        return filters.all("expose").isEmpty()
-                || Stream.concat(
-                                details.config().ports(List.of()).stream(),
-                                details.hostConfig().portBindings().keySet().stream())
-                        .anyMatch(port -> isAmong(port.split("/", 2)[0], protocol(port), filters.all("expose")));
+        return Stream.concat(
+                        details.config().ports(ofImage).stream(), details.hostConfig().portBindings().keySet().stream())
+                .anyMatch(port -> isAmong(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 
     private static boolean isAmong(String port, String protocol, List<String> wanted) {

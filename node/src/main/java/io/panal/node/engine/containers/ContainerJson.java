@@ -226,7 +226,16 @@ public final class ContainerJson {
                 image.map(stored -> stored.configuration().ports()).orElse(List.of());
         boolean isPublishing = container.state().isRunning() && !details.ports().isEmpty();
         return ContainerPorts.of(
-                container, details, ofImage, isPublishing ? networks.publishedOn(details) : Optional.empty());
+                container,
+                details,
+                ofImage,
+                isPublishing ? networks.publishedOn(details) : Optional.empty(),
+                address -> networks.isRouted(details, address));
+    }
+
+    /// The ports that the container's image exposes, as `port/protocol`; none if the image has been removed.
+    List<String> portsOfImage(Container container) throws ContainersException {
+        return image(container).map(stored -> stored.configuration().ports()).orElse(List.of());
     }
 
     /// For a task, shows the mounts of its service, but not its secrets and configs.

@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// The ports of a running container: those that its image or user exposes, and the host's ports that lead to them.
 ///
-/// @param bindings by `port/protocol`, with the numbers of the last start; empty for a port that is only exposed
-/// @param usual host address of bindings that name none
-record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
+/// @param bindings by `port/protocol`, with the host's addresses and the numbers of the last start; empty for a
+///   port that is only exposed
+record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     private static final String ALL = "0.0.0.0";
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");
 
@@ -34,8 +35,13 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
     /// @param ofImage exposed ports, `port/protocol`
     /// @param publishedOn host address of bindings that name none, empty text for all; empty if no port can be
     ///   published
+    /// @param isRouted whether the family of a host address is routed, and has no ports of the host
     static ContainerPorts of(
-            Container container, ContainerDetails details, List<String> ofImage, Optional<String> publishedOn) {
+            Container container,
+            ContainerDetails details,
+            List<String> ofImage,
+            Optional<String> publishedOn,
+            Predicate<String> isRouted) {
         Map<String, List<PortBinding>> bindings = new TreeMap<>();
         String mode = details.networkMode();
         boolean shown = container.state().isRunning()
@@ -45,17 +51,25 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
         if (shown) {
             details.config().ports(ofImage).forEach(port -> bindings.put(port, List.of()));
             details.ports()
-                    .forEach((port, published) -> bindings.put(port, publishedOn.isPresent() ? published : List.of()));
+                    .forEach((port, published) -> bindings.put(
+                            port,
+                            published.stream()
+                                    .flatMap(binding -> publishedOn.stream()
+                                            .flatMap(usual ->
+                                                    addresses(binding, port, usual.isEmpty() ? ALL : usual).stream())
+                                            .filter(isRouted.negate())
+                                            .map(address -> new PortBinding(address, binding.hostPort())))
+                                    .toList()));
         }
-        return new ContainerPorts(
-                bindings, publishedOn.filter(address -> !address.isEmpty()).orElse(ALL));
+        return new ContainerPorts(bindings);
     }
 
     /// Returns the host addresses on which a port is published: all IPv4 and IPv6 addresses, unless the binding or
     /// the network names one.
     ///
     /// @param port `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only on IPv4
-    private List<String> addresses(PortBinding binding, String port) {
+    /// @param usual the address of bindings that name none
+    private static List<String> addresses(PortBinding binding, String port, String usual) {
         if (!binding.hostIp().isEmpty()) {
             return List.of(binding.hostIp());
         }
@@ -71,12 +85,10 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
                 describe(ports.addObject(), port);
             }
             for (PortBinding binding : published) {
-                for (String address : addresses(binding, port)) {
-                    ObjectNode node = ports.addObject();
-                    node.put("IP", address);
-                    describe(node, port);
-                    node.put("PublicPort", Integer.parseInt(binding.hostPort()));
-                }
+                ObjectNode node = ports.addObject();
+                node.put("IP", binding.hostIp());
+                describe(node, port);
+                node.put("PublicPort", Integer.parseInt(binding.hostPort()));
             }
         });
         return ports;
@@ -97,9 +109,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
             } else {
                 ArrayNode list = node.putArray(port);
                 for (PortBinding binding : published) {
-                    for (String address : addresses(binding, port)) {
-                        list.addObject().put("HostIp", address).put("HostPort", binding.hostPort());
-                    }
+                    list.addObject().put("HostIp", binding.hostIp()).put("HostPort", binding.hostPort());
                 }
             }
         });

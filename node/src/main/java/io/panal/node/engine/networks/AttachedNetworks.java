@@ -83,6 +83,11 @@ public final class AttachedNetworks {
         return name.orElse(id);
     }
 
+    /// Like [ContainerNetworks#isRouted], for the family of an address of the host.
+    public boolean isRouted(ContainerDetails details, String address) {
+        return networks.isRouted(details, address.contains(":"));
+    }
+
     /// Like [ContainerNetworks#publishedOn]. A task's ports are published on all addresses, because its networks
     /// do not belong to this host alone.
     public Optional<String> publishedOn(ContainerDetails details) {
