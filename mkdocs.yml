@@ -31,6 +31,7 @@ nav:
   - Guides:
       - Applications:
           - guides/deploy-a-stack.md
+          - guides/rotate-a-secret.md
           - guides/troubleshoot.md
           - guides/share-images.md
           - guides/scale.md

@@ -24,6 +24,9 @@ const QUESTIONS = {
     'alerts to slack': 'guides/alerts',
     'a key for the pipeline': 'start/production',
     'disk space': 'reference/nodes',
+    'rotate secret': 'guides/rotate-a-secret',
+    'backup volume': 'guides/back-up-a-volume',
+    'replace dead node': 'guides/lost-node',
 };
 
 /** @type {import('playwright-core').Browser} */
@@ -49,7 +52,7 @@ after(async () => {
     rmSync(directory, { recursive: true });
 });
 
-test('the search answers ten questions without a server and without the internet', async () => {
+test('the search answers a new operator\'s questions without a server and without the internet', async () => {
     const search = page.locator('.md-search__input');
     const results = page.locator('.md-search-result__item > a:first-child');
     const unanswered = [];

@@ -84,6 +84,7 @@ class ManualIT {
             strings = {
                 "start/servers.md",
                 "guides/deploy-a-stack.md",
+                "guides/rotate-a-secret.md",
                 "guides/troubleshoot.md",
                 "guides/https.md",
                 "guides/certificates.md",
