@@ -20,13 +20,13 @@ final class Library {
     static final int PIECE = 256 << 10;
 
     private static final Linker LINKER = Linker.nativeLinker();
-    private static final Optional<SymbolLookup> NAMES = open();
+    private static final Optional<SymbolLookup> NAMES = open("libcrypto.so.3");
 
     private Library() {}
 
-    private static Optional<SymbolLookup> open() {
+    static Optional<SymbolLookup> open(String library) {
         try {
-            return Optional.of(SymbolLookup.libraryLookup("libcrypto.so.3", Arena.global()));
+            return Optional.of(SymbolLookup.libraryLookup(library, Arena.global()));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

@@ -17,7 +17,7 @@ import java.util.Map;
 final class RegistryPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RegistryPort.class.getName());
     /// A relayed connection, and TLS to the registry's node.
-    private static final int CLIENT_BYTES = Acceptor.RELAY_BYTES + (48 << 10);
+    private static final int CLIENT_BYTES = 2 * Acceptor.RELAY_BYTES;
 
     private static final int LONGEST_HEAD = 64 << 10;
     private static final int TIMEOUT_MILLIS = 5000;

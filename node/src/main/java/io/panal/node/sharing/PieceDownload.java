@@ -3,7 +3,7 @@ package io.panal.node.sharing;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.core.sharing.LeaderWord;
-import java.io.BufferedInputStream;
+import io.panal.kernel.crypto.MutualTls;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -12,21 +12,18 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
 
 /// Reads a piece from another node; does not check its digest.
 final class PieceDownload extends InputStream {
     private static final int CONNECT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
     private static final int SILENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
-    private static final int BUFFER_BYTES = 256 << 10;
 
-    private final SSLSocket socket;
+    private final Socket socket;
     private final InputStream content;
     private final MinimumSpeed speed = new MinimumSpeed();
     private long left;
 
-    private PieceDownload(SSLSocket socket, InputStream content, long left) {
+    private PieceDownload(Socket socket, InputStream content, long left) {
         this.socket = socket;
         this.content = content;
         this.left = left;
@@ -35,7 +32,7 @@ final class PieceDownload extends InputStream {
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static PieceDownload open(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
             throws IOException {
-        SSLSocket socket = ask(new BufferedSocket(), identity, lender, question);
+        Socket socket = ask(identity, lender, question);
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             return new PieceDownload(socket, in, SharingProtocol.readLength(in));
@@ -50,7 +47,7 @@ final class PieceDownload extends InputStream {
     /// @param purpose [Sharing#REGISTRY], [Sharing#PUSH], or [SharingProtocol#VOLUME] and a request
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static Socket connect(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
-        SSLSocket socket = ask(new Socket(), identity, keeper, new SharingProtocol.Question(purpose, 0));
+        Socket socket = ask(identity, keeper, new SharingProtocol.Question(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
             socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
@@ -64,23 +61,22 @@ final class PieceDownload extends InputStream {
         }
     }
 
-    private static SSLSocket ask(
-            Socket plain, Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
+    private static Socket ask(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
             throws IOException {
-
+        Socket socket = new Socket();
         try {
-            plain.connect(new InetSocketAddress(lender.address(), lender.port()), CONNECT_MILLIS);
-            plain.setSoTimeout(SILENCE_MILLIS);
-            SSLSocket socket = (SSLSocket)
-                    SharingProtocol.sockets(identity).createSocket(plain, lender.address(), lender.port(), true);
-            NodeName peer = SharingProtocol.handshake(socket);
+            socket.connect(new InetSocketAddress(lender.address(), lender.port()), CONNECT_MILLIS);
+            socket.setSoTimeout(SILENCE_MILLIS);
+            MutualTls.Connection connection = SharingProtocol.handshake(socket, MutualTls.Side.CLIENT, identity);
+            socket = connection.socket();
+            NodeName peer = SharingProtocol.peer(connection);
             if (!peer.nodeId().equals(lender.node().value())) {
                 throw new IOException("node %s answers in place of %s".formatted(peer.nodeId(), lender.node()));
             }
             question.write(new DataOutputStream(socket.getOutputStream()));
             return socket;
         } catch (IOException | RuntimeException failed) {
-            plain.close();
+            socket.close();
             throw failed;
         }
     }
@@ -91,7 +87,7 @@ final class PieceDownload extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /// Fills the array if it can: TLS yields 16 KB at a time, and a file takes larger writes for less work.
+    /// Fills the array if it can, because a file takes larger writes for less work.
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
         if (left <= 0) {
@@ -117,18 +113,5 @@ final class PieceDownload extends InputStream {
     @Override
     public void close() throws IOException {
         socket.close();
-    }
-
-    /// TLS reads each record's head and body apart, which would be two system calls for 16 KB.
-    private static final class BufferedSocket extends Socket {
-        private @Nullable InputStream buffered;
-
-        @Override
-        public synchronized InputStream getInputStream() throws IOException {
-            if (buffered == null) {
-                buffered = new BufferedInputStream(super.getInputStream(), BUFFER_BYTES);
-            }
-            return buffered;
-        }
     }
 }

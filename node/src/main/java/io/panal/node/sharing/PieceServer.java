@@ -11,9 +11,9 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.Sharing;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.crypto.MutualTls;
 import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.listener.Budget;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -27,8 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /// Serves pieces of this node's images to other nodes, and volumes that move to them.
 final class PieceServer implements AutoCloseable {
@@ -46,7 +44,7 @@ final class PieceServer implements AutoCloseable {
     private final ImageStore store;
     private final Supplier<Optional<RegistryServer>> registry;
     private final Supplier<Optional<SharedImages.Volumes>> volumes;
-    private final SSLSocketFactory sockets;
+    private final Identity identity;
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
     /// By node and not by address, because containers have their node's address.
@@ -62,7 +60,7 @@ final class PieceServer implements AutoCloseable {
         this.store = store;
         this.registry = registry;
         this.volumes = volumes;
-        this.sockets = SharingProtocol.sockets(identity);
+        this.identity = identity;
         var strangers = new Budget(Budget.memoryBytes() / HANDSHAKE_BYTES);
         this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
     }
@@ -103,12 +101,14 @@ final class PieceServer implements AutoCloseable {
     }
 
     private void serve(Socket client, Budget.Share stranger, AtomicLong taken) {
-        try (SSLSocket socket = (SSLSocket) sockets.createSocket(client, InputStream.nullInputStream(), true)) {
-            socket.setNeedClientAuth(true);
-            NodeName peer = SharingProtocol.handshake(socket);
-            stranger.close();
-            try (Budget.Share share = nodes.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
-                answer(socket, peer, share, taken);
+        try {
+            MutualTls.Connection connection = SharingProtocol.handshake(client, MutualTls.Side.SERVER, identity);
+            try (Socket socket = connection.socket()) {
+                NodeName peer = SharingProtocol.peer(connection);
+                stranger.close();
+                try (Budget.Share share = nodes.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
+                    answer(socket, peer, share, taken);
+                }
             }
         } catch (IOException gone) {
             LOG.log(
@@ -120,11 +120,10 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void answer(SSLSocket socket, NodeName peer, Budget.Share share, AtomicLong taken)
+    private void answer(Socket socket, NodeName peer, Budget.Share share, AtomicLong taken)
             throws IOException, InterruptedException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
-        SharingProtocol.Question question =
-                SharingProtocol.Question.read(new DataInputStream(new BufferedInputStream(socket.getInputStream())));
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        SharingProtocol.Question question = SharingProtocol.Question.read(new DataInputStream(socket.getInputStream()));
         if (question.piece().startsWith(SharingProtocol.VOLUME)) {
             taken.set(UNLIMITED);
             sendVolume(
@@ -149,7 +148,7 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void sendVolume(SSLSocket client, DataOutputStream out, Id<Node> peer, String request)
+    private void sendVolume(Socket client, DataOutputStream out, Id<Node> peer, String request)
             throws IOException, InterruptedException {
         // Without an answer, the other node tries again: this daemon is starting or ending.
         SharedImages.Volumes keeper =
@@ -166,15 +165,14 @@ final class PieceServer implements AutoCloseable {
         answer.send(client);
     }
 
-    private static void permitPush(SSLSocket client, DataOutputStream out, RegistryServer here) throws IOException {
+    private static void permitPush(Socket client, DataOutputStream out, RegistryServer here) throws IOException {
         SharingProtocol.writeLength(out, 0);
         out.flush();
         out.writeUTF(here.permit(SharingProtocol.readPush(new DataInputStream(client.getInputStream()))));
         out.flush();
     }
 
-    private static void connectRegistry(
-            SSLSocket client, DataOutputStream out, InetSocketAddress here, Budget.Share share)
+    private static void connectRegistry(Socket client, DataOutputStream out, InetSocketAddress here, Budget.Share share)
             throws IOException, InterruptedException {
         Socket inside = new Socket(here.getAddress(), here.getPort());
         SharingProtocol.writeLength(out, 0);

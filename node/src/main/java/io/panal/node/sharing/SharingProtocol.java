@@ -1,17 +1,17 @@
 package io.panal.node.sharing;
 
+import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.images.client.OwnRegistry;
+import io.panal.kernel.crypto.MutualTls;
 import io.panal.kernel.crypto.TlsContexts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
-import java.util.Optional;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /// The protocol for fetching a piece: TLS 1.3 with both nodes' certificates, and one piece for each connection. The
 /// client sends a digest and an offset; the server answers with the number of bytes and the bytes, or with the reason
@@ -20,22 +20,21 @@ final class SharingProtocol {
     /// Instead of a digest, this begins the request for a volume.
     static final String VOLUME = "volume ";
 
-    private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final int GIVEN = 0;
     private static final int REFUSED = 1;
     private static final int ANSWER_MILLIS = 10_000;
 
     private SharingProtocol() {}
 
-    static SSLSocketFactory sockets(Identity identity) {
-        return TlsContexts.of(Optional.of(identity.keys()), identity.anyNode()).getSocketFactory();
+    /// Makes the handshake with any node of this swarm.
+    static MutualTls.Connection handshake(Socket plain, MutualTls.Side side, Identity identity) throws IOException {
+        Credentials own = identity.credentials();
+        return new MutualTls(side, new TlsContexts.CertifiedKey(own.chain(), own.key()), identity.anyNode())
+                .open(plain);
     }
 
-    /// @return the other node's name
-    static NodeName handshake(SSLSocket socket) throws IOException {
-        socket.setEnabledProtocols(PROTOCOLS);
-        socket.startHandshake();
-        return NodeName.of(socket.getSession()).orElseThrow(() -> new IOException("the peer names no node"));
+    static NodeName peer(MutualTls.Connection connection) throws IOException {
+        return NodeName.of(connection.peer()).orElseThrow(() -> new IOException("the peer names no node"));
     }
 
     /// @param offset of the first byte to send
@@ -81,7 +80,12 @@ final class SharingProtocol {
 
     /// @return number of bytes that follow
     static long readLength(DataInputStream in) throws IOException {
-        if (in.readByte() != GIVEN) {
+        int answer = in.read();
+        if (answer < 0) {
+            throw new EOFException(
+                    "the other node gave no answer: it is restarting, or refuses this node's certificate");
+        }
+        if (answer != GIVEN) {
             // The reason goes to the log, and the other node may be compromised.
             throw new SharedImages.RefusedException(
                     "%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
