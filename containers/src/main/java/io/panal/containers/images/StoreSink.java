@@ -96,6 +96,16 @@ final class StoreSink implements ContentSink {
     }
 
     @Override
+    public void unpack(Digest manifest, Downloads downloads) throws IOException {
+        ImageImport lease = enter();
+        try {
+            lease.unpackArriving(manifest.toString(), downloads);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException {
         ImageImport lease = enter();
         try {

@@ -3,20 +3,17 @@ package io.panal.containers.store;
 import io.panal.containerd.content.Info;
 import io.panal.containerd.content.InfoRequest;
 import io.panal.containerd.content.UpdateRequest;
-import io.panal.containerd.diff.ApplyRequest;
 import io.panal.containerd.diff.DiffRequest;
 import io.panal.containerd.leases.CreateRequest;
 import io.panal.containerd.leases.DeleteRequest;
 import io.panal.containerd.leases.ListRequest;
 import io.panal.containerd.snapshots.CommitSnapshotRequest;
-import io.panal.containerd.snapshots.PrepareSnapshotRequest;
-import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containerd.types.Descriptor;
 import io.panal.containerd.types.Mount;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.store.ImageDocuments.Blob;
 import io.panal.containers.store.ImageDocuments.Manifest;
 import io.panal.images.manifest.MediaType;
+import io.panal.images.transfer.ContentSink;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,10 +44,12 @@ public final class ImageImport implements AutoCloseable {
     private final Containerd containerd;
     private final ImageStore store;
     private final String lease = LEASE + UUID.randomUUID();
+    private final LayerUnpacking unpacking;
 
     ImageImport(Containerd containerd, ImageStore store) throws ContainersException {
         this.containerd = containerd;
         this.store = store;
+        this.unpacking = new LayerUnpacking(containerd, store, lease);
         var request = CreateRequest.newBuilder()
                 .setId(lease)
                 .putLabels(
@@ -125,7 +124,7 @@ public final class ImageImport implements AutoCloseable {
         try {
             prepare(root, manifestDigest);
         } catch (JacksonException wrong) {
-            throw ContainersException.invalid("invalid image: " + wrong.getOriginalMessage());
+            throw invalid(wrong);
         }
         // An image that the store has no memory for must not get a name.
         var _ = store.describe(root);
@@ -140,11 +139,31 @@ public final class ImageImport implements AutoCloseable {
         return store.describe(root);
     }
 
-    private void prepare(String root, String manifestDigest) throws ContainersException {
-        var manifestJson = store.readAll(manifestDigest);
-        var manifest = ImageDocuments.manifest(manifestJson)
+    /// Unpacks each layer as soon as it and those below it have arrived. [#completePulled] then finds them.
+    public void unpackArriving(String manifestDigest, ContentSink.Downloads downloads) throws IOException {
+        try {
+            var manifest = manifest(manifestDigest);
+            downloads.await(manifest.configuration().digest());
+            for (var layer : LayerUnpacking.layers(manifest, configuration(manifestDigest, manifest))) {
+                downloads.await(layer.blob().digest());
+                unpacking.unpack(layer);
+            }
+        } catch (JacksonException wrong) {
+            throw invalid(wrong);
+        }
+    }
+
+    private static ContainersException invalid(JacksonException wrong) {
+        return ContainersException.invalid("invalid image: " + wrong.getOriginalMessage());
+    }
+
+    private Manifest manifest(String manifestDigest) throws ContainersException {
+        return ImageDocuments.manifest(store.readAll(manifestDigest))
                 .orElseThrow(() -> new ContainersException(
                         ContainersException.Reason.INVALID, "not the manifest of an image: " + manifestDigest));
+    }
+
+    private ImageConfiguration configuration(String manifestDigest, Manifest manifest) throws ContainersException {
         var configuration = ImageDocuments.configuration(
                 manifest.configuration().digest(),
                 store.readAll(manifest.configuration().digest()));
@@ -157,6 +176,12 @@ public final class ImageImport implements AutoCloseable {
                                     manifest.layers().size(),
                                     configuration.layers().size()));
         }
+        return configuration;
+    }
+
+    private void prepare(String root, String manifestDigest) throws ContainersException {
+        var manifest = manifest(manifestDigest);
+        var configuration = configuration(manifestDigest, manifest);
         label(manifestDigest, ImageDocuments.references(manifest));
         if (!root.equals(manifestDigest)) {
             var held = ImageDocuments.indexed(store.readAll(root)).stream()
@@ -340,69 +365,17 @@ public final class ImageImport implements AutoCloseable {
     }
 
     private void unpack(Manifest manifest, ImageConfiguration configuration) throws ContainersException {
-        var chain = ImageDocuments.chain(configuration.layers());
-        for (int i = 0; i < chain.size(); i++) {
-            if (!store.hasSnapshot(chain.get(i))) {
-                var parent = i == 0 ? "" : chain.get(i - 1);
-                unpack(manifest.layers().get(i), configuration.layers().get(i), parent, chain.get(i));
+        var layers = LayerUnpacking.layers(manifest, configuration);
+        if (layers.isEmpty()) {
+            return;
+        }
+        String top = layers.getLast().snapshot();
+        if (!store.hasSnapshot(top)) {
+            for (var layer : layers) {
+                unpacking.unpack(layer);
             }
         }
-        if (!chain.isEmpty()) {
-            label(
-                    configuration.id(),
-                    Map.of("containerd.io/gc.ref.snapshot." + Containerd.SNAPSHOTTER, chain.getLast()));
-        }
-    }
-
-    private void unpack(Blob layer, String unpacked, String parent, String name) throws ContainersException {
-        var key = "extract-" + UUID.randomUUID() + " " + name;
-        var snapshots = Containerd.leased(containerd.snapshots(), lease);
-        var prepare = PrepareSnapshotRequest.newBuilder()
-                .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setKey(key)
-                .setParent(parent)
-                .build();
-        var mounts = Containerd.call(() -> snapshots.prepare(prepare)).getMountsList();
-        try {
-            apply(layer, unpacked, ApplyRequest.newBuilder().addAllMounts(mounts));
-            store.flushLayers();
-            var commit = CommitSnapshotRequest.newBuilder()
-                    .setSnapshotter(Containerd.SNAPSHOTTER)
-                    .setKey(key)
-                    .setName(name)
-                    .build();
-            var _ = Containerd.call(
-                    () -> Containerd.leased(containerd.snapshots(), lease).commit(commit));
-        } catch (ContainersException refused) {
-            removeSnapshot(key);
-            // Another import has added the same layer in the meantime.
-            if (refused.reason() != ContainersException.Reason.CONFLICT) {
-                throw refused;
-            }
-        }
-    }
-
-    private void apply(Blob layer, String unpacked, ApplyRequest.Builder request) throws ContainersException {
-        request.setDiff(Descriptor.newBuilder()
-                .setMediaType(store.compression(layer.digest()).mediaType())
-                .setDigest(layer.digest())
-                .setSize(layer.sizeBytes()));
-        var applied = Containerd.call(
-                () -> Containerd.leased(containerd.diff(), lease).apply(request.build()));
-        if (!applied.getApplied().getDigest().equals(unpacked)) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
-                    "layer %s has the unpacked digest %s, but the image's configuration says %s"
-                            .formatted(layer.digest(), applied.getApplied().getDigest(), unpacked));
-        }
-    }
-
-    private void removeSnapshot(String key) throws ContainersException {
-        var request = RemoveSnapshotRequest.newBuilder()
-                .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setKey(key)
-                .build();
-        Containerd.remove(() -> containerd.snapshots().remove(request));
+        label(configuration.id(), Map.of("containerd.io/gc.ref.snapshot." + Containerd.SNAPSHOTTER, top));
     }
 
     private void label(String digest, Map<String, String> labels) throws ContainersException {

@@ -16,6 +16,7 @@ import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -137,7 +138,11 @@ public final class ImageStore {
     /// would be empty for good.
     void flushLayers() throws ContainersException {
         try (OpenFile directory = OpenFile.directory(snapshots)) {
-            directory.syncFileSystem();
+            // A virtual thread would hold its carrier meanwhile, which the layers on their way need.
+            var _ = SingleUseThread.run(() -> {
+                directory.syncFileSystem();
+                return directory;
+            });
         } catch (IOException failed) {
             throw new ContainersException(
                     ContainersException.Reason.FAILED, "cannot write a layer to the disk: " + failed.getMessage());

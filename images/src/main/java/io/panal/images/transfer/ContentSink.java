@@ -5,6 +5,7 @@ import io.panal.images.reference.Digest;
 import io.panal.images.reference.Reference;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,7 +22,18 @@ public interface ContentSink {
     /// Begins or continues writing a blob.
     Writer open(Descriptor blob) throws IOException;
 
-    /// All content of an image has arrived. Unpacks it if the sink does this, and names it.
+    /// Unpacks an image's lower layers while the upper ones are on their way, if the sink unpacks at all.
+    ///
+    /// @param manifest is in the sink
+    default void unpack(Digest manifest, Downloads downloads) throws IOException {}
+
+    /// The configuration and the layers of an image that is being pulled.
+    interface Downloads {
+        /// Returns when the blob with this digest is in the sink, complete and checked.
+        void await(String digest) throws InterruptedIOException;
+    }
+
+    /// All content of an image has arrived. Unpacks the rest if the sink does this, and names the image.
     ///
     /// @param progress gets `Extracting` of layers; the [Puller] reports everything else
     void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException;

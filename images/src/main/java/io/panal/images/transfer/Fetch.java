@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 
 /// Copies one blob from its origin to a sink, and continues after a broken connection.
 final class Fetch {
-    private static final int CHUNK = 256 << 10;
+    private static final int CHUNK = 128 << 10;
 
     private final Origin origin;
     private final Descriptor blob;
@@ -64,7 +64,7 @@ final class Fetch {
             return;
         }
         try (InputStream body = open(offset)) {
-            byte[] chunk = new byte[CHUNK];
+            byte[] chunk = new byte[Math.clamp(blob.size(), 1, CHUNK)];
             for (int count; (count = read(body, chunk)) >= 0; ) {
                 if (offset + count > blob.size()) {
                     writer.reset();

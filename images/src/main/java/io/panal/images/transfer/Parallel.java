@@ -10,14 +10,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Runs some blocking jobs at once. The first failure stops the others and is reported.
-final class Parallel {
+public final class Parallel {
     private Parallel() {}
 
-    interface Job {
+    public interface Job {
         void run() throws IOException;
     }
 
-    static void run(int atOnce, List<Job> jobs) throws IOException {
+    public static void run(int atOnce, List<Job> jobs) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(
                 atOnce, Thread.ofVirtual().name("layer-", 0).factory());
         try (threads) {

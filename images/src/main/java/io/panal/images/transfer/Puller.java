@@ -291,21 +291,28 @@ public final class Puller {
         private List<Descriptor> parts(Manifest.Image image) {
             List<Descriptor> parts = new ArrayList<>(image.layers());
             parts.removeIf(Descriptor::isForeign);
-            parts.add(image.config());
+            // No layer can be unpacked without the configuration.
+            parts.addFirst(image.config());
             return parts;
         }
 
         private void fetch(Manifest.Image image) throws IOException {
             List<Parallel.Job> jobs = new ArrayList<>();
+            var pending = new PendingBlobs(parts(image));
             for (Descriptor part : parts(image).stream().distinct().toList()) {
                 boolean isLayer = !part.digest().equals(image.config().digest());
                 if (isLayer) {
                     progress.accept(step(part, "Pulling fs layer"));
                 }
                 Consumer<PullProgress> to = isLayer ? progress : _ -> {};
-                jobs.add(() -> fetch(part, to));
+                jobs.add(() -> {
+                    fetch(part, to);
+                    pending.arrived(part);
+                });
             }
-            Parallel.run(LAYERS_AT_ONCE, jobs);
+            Parallel.Job download = () -> Parallel.run(LAYERS_AT_ONCE, jobs);
+            Parallel.Job unpack = () -> sink.unpack(image.descriptor().digest(), pending);
+            Parallel.run(2, List.of(download, unpack));
         }
 
         private void fetch(Descriptor part, Consumer<PullProgress> to) throws IOException {

@@ -8,11 +8,17 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
+import io.panal.images.client.Pauses;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Manifest;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
+import io.panal.images.transfer.Origin;
+import io.panal.images.transfer.Puller;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,8 +27,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -163,6 +171,61 @@ class SharedImagesTest {
         Descriptor pushed =
                 builder.local.push(Reference.parse(name + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
         return builder.store.describe(pushed.digest().toString());
+    }
+
+    @Test
+    void lowerLayersAreUnpackedWhileTheLastIsOnItsWayAndWrongBytesNever() throws Exception {
+        try (RegistryServer registry = registry()) {
+            String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
+            SharingCluster.Member builder = town.join("builder");
+            List<ImageLayer> layers = builder.store.layers(push(builder, name));
+            SharingCluster.Member wanting = town.join("wanting");
+            var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
+            var origin = new WrongLastLayer(wanting.local.registry(order), layers, wanting);
+
+            assertThatThrownBy(() -> wanting.local.pull(order, origin, _ -> {}))
+                    .hasMessageContaining("verification failed");
+
+            assertThat(wanting.unpackedFiles()).isLessThan(layers.size());
+            assertThat(wanting.store.list()).isEmpty();
+            assertThat(wanting.images.ensure(name, "")).isEqualTo(name + ":latest");
+        }
+    }
+
+    /// Holds the last layer back until the others are unpacked, and then changes the time in its gzip header.
+    private record WrongLastLayer(Origin real, List<ImageLayer> layers, SharingCluster.Member wanting)
+            implements Origin {
+        @Override
+        public InputStream blob(Descriptor blob, long offset) throws IOException {
+            try (InputStream in = real.blob(blob, offset)) {
+                byte[] bytes = in.readAllBytes();
+                if (blob.digest().toString().equals(layers.getLast().digest())) {
+                    while (wanting.unpackedFiles() < layers.size() - 1) {
+                        Pauses.sleep(Duration.ofMillis(50));
+                    }
+                    bytes[4] ^= 1;
+                }
+                return new ByteArrayInputStream(bytes);
+            }
+        }
+
+        @Override
+        public Optional<Descriptor> resolve(String selector) throws IOException {
+            return real.resolve(selector);
+        }
+
+        @Override
+        public Manifest manifest(String selector) throws IOException {
+            return real.manifest(selector);
+        }
+
+        @Override
+        public void arrived(Descriptor part) {}
+
+        @Override
+        public Optional<Duration> again(Descriptor blob, int failures, IOException why) {
+            return Optional.empty();
+        }
     }
 
     /// Its first layer has wrong bytes, its second is incomplete, and its third is missing.

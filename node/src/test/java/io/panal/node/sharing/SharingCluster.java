@@ -254,6 +254,12 @@ final class SharingCluster implements AutoCloseable {
             }
         }
 
+        /// How many files of [#build]'s layers lie on this node's disk. `find` passes over files that vanish.
+        int unpackedFiles() throws IOException {
+            Process find = new ProcessBuilder("find", directory.toString(), "-path", "*/snapshots/*/file-*").start();
+            return find.inputReader().readAllLines().size();
+        }
+
         /// Removes the names of all images, and thereby the content that nothing else refers to.
         void forgetImages() throws IOException {
             for (StoredImage image : store.list()) {

@@ -1,0 +1,90 @@
+package io.panal.containers.store;
+
+import io.panal.containerd.diff.ApplyRequest;
+import io.panal.containerd.snapshots.CommitSnapshotRequest;
+import io.panal.containerd.snapshots.PrepareSnapshotRequest;
+import io.panal.containerd.snapshots.RemoveSnapshotRequest;
+import io.panal.containerd.types.Descriptor;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageDocuments.Blob;
+import io.panal.containers.store.ImageDocuments.Manifest;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/// Has containerd unpack layers into snapshots.
+///
+/// @param lease protects the snapshots until an image refers to them
+record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
+    /// @param unpacked digest of the uncompressed layer
+    /// @param parent name of the snapshot below; empty for the lowest layer
+    record Layer(Blob blob, String unpacked, String parent, String snapshot) {}
+
+    /// An image's layers, lowest first.
+    static List<Layer> layers(Manifest manifest, ImageConfiguration configuration) {
+        var chain = ImageDocuments.chain(configuration.layers());
+        return IntStream.range(0, chain.size())
+                .mapToObj(i -> new Layer(
+                        manifest.layers().get(i),
+                        configuration.layers().get(i),
+                        i == 0 ? "" : chain.get(i - 1),
+                        chain.get(i)))
+                .toList();
+    }
+
+    /// Does nothing if the layer's snapshot exists. That of its parent must exist.
+    void unpack(Layer layer) throws ContainersException {
+        String name = layer.snapshot();
+        if (store.hasSnapshot(name)) {
+            return;
+        }
+        var key = "extract-" + UUID.randomUUID() + " " + name;
+        var snapshots = Containerd.leased(containerd.snapshots(), lease);
+        var prepare = PrepareSnapshotRequest.newBuilder()
+                .setSnapshotter(Containerd.SNAPSHOTTER)
+                .setKey(key)
+                .setParent(layer.parent())
+                .build();
+        var mounts = Containerd.call(() -> snapshots.prepare(prepare)).getMountsList();
+        try {
+            apply(layer.blob(), layer.unpacked(), ApplyRequest.newBuilder().addAllMounts(mounts));
+            store.flushLayers();
+            var commit = CommitSnapshotRequest.newBuilder()
+                    .setSnapshotter(Containerd.SNAPSHOTTER)
+                    .setKey(key)
+                    .setName(name)
+                    .build();
+            var _ = Containerd.call(
+                    () -> Containerd.leased(containerd.snapshots(), lease).commit(commit));
+        } catch (ContainersException refused) {
+            removeSnapshot(key);
+            // Another import has added the same layer in the meantime.
+            if (refused.reason() != ContainersException.Reason.CONFLICT) {
+                throw refused;
+            }
+        }
+    }
+
+    private void apply(Blob layer, String unpacked, ApplyRequest.Builder request) throws ContainersException {
+        request.setDiff(Descriptor.newBuilder()
+                .setMediaType(store.compression(layer.digest()).mediaType())
+                .setDigest(layer.digest())
+                .setSize(layer.sizeBytes()));
+        var applied = Containerd.call(
+                () -> Containerd.leased(containerd.diff(), lease).apply(request.build()));
+        if (!applied.getApplied().getDigest().equals(unpacked)) {
+            throw new ContainersException(
+                    ContainersException.Reason.INVALID,
+                    "layer %s has the unpacked digest %s, but the image's configuration says %s"
+                            .formatted(layer.digest(), applied.getApplied().getDigest(), unpacked));
+        }
+    }
+
+    private void removeSnapshot(String key) throws ContainersException {
+        var request = RemoveSnapshotRequest.newBuilder()
+                .setSnapshotter(Containerd.SNAPSHOTTER)
+                .setKey(key)
+                .build();
+        Containerd.remove(() -> containerd.snapshots().remove(request));
+    }
+}

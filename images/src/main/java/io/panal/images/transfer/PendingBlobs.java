@@ -1,0 +1,35 @@
+package io.panal.images.transfer;
+
+import io.panal.images.manifest.Descriptor;
+import java.io.InterruptedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The blobs of one pull that have not arrived yet. Safe for concurrent use.
+final class PendingBlobs implements ContentSink.Downloads {
+    private final Set<String> digests = new HashSet<>();
+
+    PendingBlobs(List<Descriptor> blobs) {
+        for (Descriptor blob : blobs) {
+            digests.add(blob.digest().toString());
+        }
+    }
+
+    synchronized void arrived(Descriptor blob) {
+        digests.remove(blob.digest().toString());
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void await(String digest) throws InterruptedIOException {
+        try {
+            while (digests.contains(digest)) {
+                wait();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("context canceled");
+        }
+    }
+}
