@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Times an image of 150 MB on its way from one node to five others, without a registry; and the same image from docker-registry to five
 # dockerds, all on this host: DOCKER=DIR bench/images.sh, where DIR/bin has the programs of Docker, containerd and its shim.
+# Both sides begin with a flushed disk, and end when a container runs on each of six nodes, in its host's network. Docker's push before
+# that, and the flush after it, which Panal's time includes, are shown apart. PANAL_PROGRAM=DIR measures another build.
 # Also times a task's log on another node.
-# A swarm of its own, taken away at the end. Needs root, a built tree, busybox (static), and docker-registry for the second part.
+# A swarm of its own, taken away at the end. Needs root, a built tree, python3, busybox (static), and docker-registry for the second part.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 
@@ -12,13 +14,13 @@ CIDR=${CIDR:-192.168.178.1/24}
 ROUNDS=${ROUNDS:-3}
 PORT=${PORT:-5178}
 work=$(mktemp -d)
-others='bench-2 bench-3 bench-4 bench-5 bench-6'
+others=(bench-{2..6})
 processes=''
 
 [ "$(id -u)" -eq 0 ] || { echo "bench/images.sh: run it as root" >&2; exit 1; }
 
 clean() {
-    "$panal" machine rm -f -y bench-1 $others >/dev/null 2>&1 || true
+    "$panal" machine rm -f -y bench-1 "${others[@]}" >/dev/null 2>&1 || true
     for process in $processes; do
         kill "$process" 2>/dev/null || true
         while kill -0 "$process" 2>/dev/null; do sleep 0.1; done
@@ -31,6 +33,34 @@ trap clean EXIT
 now() { echo "${EPOCHREALTIME/[.,]/}"; }
 since() { awk -v micros="$(($(now) - $1))" 'BEGIN { printf "%.2f\n", micros / 1000000 }'; }
 median() { sort -n | awk '{ all[NR] = $1 } END { print NR % 2 ? all[(NR + 1) / 2] : (all[NR / 2] + all[NR / 2 + 1]) / 2 }'; }
+
+# figure FILE COLUMN TITLE: the median of the rounds, and each of them.
+figure() { echo "$3: $(cut -d ' ' -f "$2" "$1" | median) s ($(cut -d ' ' -f "$2" "$1" | xargs))"; }
+
+# The processor time of the machines' processes of this name, in hundredths of a second: in their own code, and in the kernel.
+ticks() {
+    for process in $(pgrep -x "$1"); do
+        ! grep -qs '/bench-[1-6]' "/proc/$process/cgroup" || cat "/proc/$process/stat"
+    done | awk '{ user += $14; kernel += $15 } END { print user, kernel }'
+}
+
+# Asks on one connection, because a new client for each question would take a third of a core.
+await_tasks() {
+    python3 - <<'PYTHON'
+import http.client, json, os, ssl, time
+keys = os.environ["DOCKER_CERT_PATH"]
+context = ssl.create_default_context(cafile=keys + "/ca.pem")
+context.load_cert_chain(keys + "/cert.pem", keys + "/key.pem")
+manager = http.client.HTTPSConnection(os.environ["DOCKER_HOST"].removeprefix("tcp://"), context=context)
+for _ in range(1200):
+    manager.request("GET", "/services?status=true")
+    if json.load(manager.getresponse())[0]["ServiceStatus"]["RunningTasks"] == 6:
+        break
+    time.sleep(0.1)
+else:
+    raise SystemExit("bench/images.sh: not all tasks run after two minutes")
+PYTHON
+}
 
 # A directory to build an image of: five layers of 30 MB that no program can make smaller, others in each round.
 context() {
@@ -53,10 +83,13 @@ panal_round() {
     # Once: to ask for the way each time would cost as much as what is measured.
     (
         eval "$("$panal" machine env bench-1)"
+        sync
+        before="$(ticks java) $(ticks containerd)"
         begin=$(now)
-        docker service create -d --name shared --mode global "$image" >/dev/null
-        until [ "$(docker service ps shared --format '{{.CurrentState}}' | grep -c ^Running)" = 6 ]; do sleep 0.1; done
-        since "$begin"
+        docker service create -d --name shared --mode global --network host --stop-signal KILL "$image" >/dev/null
+        await_tasks
+        echo "$(since "$begin") $before $(ticks java) $(ticks containerd)" |
+            awk '{ print $1, ($6 + $7 - $2 - $3) / 100, ($6 - $2) / 100, ($8 + $9 - $4 - $5) / 100 }'
     )
     on bench-1 service rm shared >/dev/null
 }
@@ -74,7 +107,7 @@ logs() {
             [ "$(docker $command | wc -l)" = 100000 ]
             since "$begin"
         done >"$work/logs"
-        echo "docker ${command% *} of 100,000 lines on another node: $(median <"$work/logs") s ($(xargs <"$work/logs"))"
+        figure "$work/logs" 1 "docker ${command% *} of 100,000 lines on another node"
     done
 }
 
@@ -94,33 +127,44 @@ dockerds() {
 }
 
 docker_round() {
-    local begin image=127.0.0.1:$PORT/shared:$1 pulls=''
+    local begin pushed ran image=127.0.0.1:$PORT/shared:$1 runs=()
     context
     DOCKER_BUILDKIT=0 docker_at 1 build -q -t "$image" "$work/context" >/dev/null 2>&1
-    docker_at 1 push -q "$image" >/dev/null
     begin=$(now)
-    for number in 2 3 4 5 6; do
-        docker_at "$number" pull -q "$image" >/dev/null &
-        pulls="$pulls $!"
+    docker_at 1 push -q "$image" >/dev/null
+    pushed=$(since "$begin")
+    sync
+    begin=$(now)
+    for number in 1 2 3 4 5 6; do
+        docker_at "$number" run -d -q --name shared --network host "$image" >/dev/null &
+        runs+=($!)
     done
-    # shellcheck disable=SC2086 # a list
-    wait $pulls
-    since "$begin"
+    for run in "${runs[@]}"; do wait "$run"; done
+    ran=$(since "$begin")
+    begin=$(now)
+    sync
+    echo "$pushed $ran $(since "$begin")"
+    for number in 1 2 3 4 5 6; do docker_at "$number" rm -f shared >/dev/null; done
 }
 
-"$panal" machine create --cidr "$CIDR" bench-1 $others >/dev/null
+"$panal" machine create --cidr "$CIDR" bench-1 "${others[@]}" >/dev/null
 address=$("$panal" machine ip bench-1)
 on bench-1 swarm init --advertise-addr "$address" >/dev/null
 token=$(on bench-1 swarm join-token -q worker)
-for machine in $others; do on "$machine" swarm join --token "$token" "$address:2377" >/dev/null; done
+for machine in "${others[@]}"; do on "$machine" swarm join --token "$token" "$address:2377" >/dev/null; done
 for round in $(seq "$ROUNDS"); do panal_round "$round"; done >"$work/panal"
-echo "Panal, from service create to all tasks running: $(median <"$work/panal") s ($(xargs <"$work/panal"))"
+figure "$work/panal" 1 "Panal, from service create to all tasks running"
+figure "$work/panal" 2 "  the daemons' processor time"
+figure "$work/panal" 3 "    of that, user time"
+figure "$work/panal" 4 "  containerd's processor time"
 (logs)
-"$panal" machine rm -f -y bench-1 $others >/dev/null
+"$panal" machine rm -f -y bench-1 "${others[@]}" >/dev/null
 
 if [ -n "${DOCKER:-}" ]; then
     dockerds
     for round in $(seq "$ROUNDS"); do docker_round "$round"; done >"$work/dockers"
-    echo "five dockerds, docker pull from docker-registry: $(median <"$work/dockers") s ($(xargs <"$work/dockers"))"
+    figure "$work/dockers" 2 "five dockerds, from docker-registry to all containers running"
+    figure "$work/dockers" 1 "  the push before"
+    figure "$work/dockers" 3 "  the flush afterwards"
 fi
 echo "$(nproc) cores, $(uname -r), load $(cut -d' ' -f1 /proc/loadavg)"
