@@ -57,10 +57,19 @@ record HostProgram(List<String> words) {
         run(output -> output.transferTo(OutputStream.nullOutputStream()));
     }
 
+    /// Writes the program's output to a file.
+    void runInto(Path file) throws IOException {
+        run(ProcessBuilder.Redirect.to(file.toFile()), _ -> {});
+    }
+
     void run(Reader reader) throws IOException {
+        run(ProcessBuilder.Redirect.PIPE, reader);
+    }
+
+    private void run(ProcessBuilder.Redirect target, Reader reader) throws IOException {
         Path complaints = Files.createTempFile("panal", ".err");
         try {
-            ProcessBuilder builder = new ProcessBuilder(words);
+            ProcessBuilder builder = new ProcessBuilder(words).redirectOutput(target);
             builder.environment().putAll(Outside.ofProcess().variables());
             builder.environment().put("LC_ALL", "C");
             builder.environment().put("DEBIAN_FRONTEND", "noninteractive");

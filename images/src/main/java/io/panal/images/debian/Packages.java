@@ -6,6 +6,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +29,8 @@ final class Packages {
         this.directory = directory.toAbsolutePath();
         Files.createDirectories(this.directory.resolve("archives/partial"));
         Files.createDirectories(this.directory.resolve("none/partial"));
-        Files.write(this.directory.resolve("status"), new byte[0]);
+        // A new time of this file would make apt drop its cache.
+        Files.write(this.directory.resolve("status"), new byte[0], StandardOpenOption.CREATE);
     }
 
     /// A package's file.
@@ -109,6 +111,9 @@ final class Packages {
                 "Dir::State::status=" + directory.resolve("status"),
                 "-o",
                 "Dir::Cache::archives=" + directory.resolve(place) + "/",
+                "-o",
+                // Without a cache of its own, each call would read all package lists again.
+                "Dir::Cache::pkgcache=" + directory.resolve("pkgcache.bin"),
                 "-o",
                 "APT::Install-Recommends=false",
                 "-o",

@@ -1,10 +1,9 @@
 package io.panal.images.debian;
 
 import io.panal.images.debian.Packages.Archive;
+import io.panal.images.transfer.Parallel;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -36,36 +35,35 @@ final class RootDirectory {
             Files.createDirectories(root.resolve("usr").resolve(name));
             Files.createSymbolicLink(root.resolve(name), Path.of("usr/" + name));
         }
+        // Decompressing takes the time, so all cores do it. The files are written in order, so that equal packages
+        // give equal images.
+        Path tars = Files.createTempDirectory(root.resolveSibling("."), "tars");
+        List<Parallel.Job> jobs = new ArrayList<>();
         for (Archive archive : archives) {
+            var decompress =
+                    HostProgram.of("dpkg-deb", "--fsys-tarfile", archive.file().toString());
+            jobs.add(() -> decompress.runInto(tars.resolve(archive.file().getFileName())));
+        }
+        Parallel.run(Runtime.getRuntime().availableProcessors(), jobs);
+        for (Archive archive : archives) {
+            Path tar = tars.resolve(archive.file().getFileName());
             // dpkg-deb --extract would replace the links from /bin to /usr/bin by directories.
-            unpack(archive, root);
+            HostProgram.of(
+                            "tar",
+                            "-x",
+                            "-p",
+                            "--keep-directory-symlink",
+                            "--warning=no-timestamp",
+                            "--force-local",
+                            "-C",
+                            root.toString(),
+                            "-f",
+                            tar.toString())
+                    .run();
+            Files.delete(tar);
         }
+        Files.delete(tars);
         return new RootDirectory(root);
-    }
-
-    private static void unpack(Archive archive, Path root) throws IOException {
-        List<String> tar =
-                List.of("tar", "-x", "-p", "--keep-directory-symlink", "--warning=no-timestamp", "-C", root.toString());
-        Process unpacking = new ProcessBuilder(tar)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            HostProgram.of("dpkg-deb", "--fsys-tarfile", archive.file().toString())
-                    .run(output -> {
-                        try (OutputStream into = unpacking.getOutputStream()) {
-                            output.transferTo(into);
-                        }
-                    });
-            if (unpacking.waitFor() != 0) {
-                throw new IOException("tar cannot unpack " + archive.file());
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("unpacking was stopped");
-        } finally {
-            unpacking.destroyForcibly();
-        }
     }
 
     /// Applies the steps, creates the dynamic loader's cache if this user may, and removes documentation and

@@ -7,7 +7,9 @@ import io.panal.images.manifest.Manifest;
 import io.panal.images.outside.Outside;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
+import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,8 +18,8 @@ import java.util.function.Consumer;
 record NginxImage(LabSite site) {
     private static final String NAME = "nginx";
     private static final String DESCRIPTION = "org.opencontainers.image.description";
-    /// While the mirror downloads an image, each of its answers takes up to 20 s.
-    private static final int ASKED = 30;
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration REMINDER = Duration.ofSeconds(20);
 
     /// Waits until the mirror has the image.
     ///
@@ -40,14 +42,22 @@ record NginxImage(LabSite site) {
     }
 
     private static Manifest manifest(Repository mirror, Consumer<String> progress) throws IOException {
-        for (int asked = 1; ; asked++) {
+        Stopwatch waited = Stopwatch.started();
+        for (int told = 0; ; ) {
             try {
                 return mirror.manifest("latest");
             } catch (RegistryException busy) {
-                if (!busy.isTooMany() || asked == ASKED) {
+                if (!busy.isTooMany() || waited.hasReached(TIMEOUT)) {
                     throw busy;
                 }
-                progress.accept("the lab's registry is still downloading it ...");
+                // The mirror holds each request for some seconds.
+                if (waited.hasReached(REMINDER.multipliedBy(told))) {
+                    progress.accept(
+                            told++ == 0
+                                    ? "it gets nginx from there or, if that does not answer, makes it from Debian's packages ..."
+                                    : "still waiting for it (%d s) ..."
+                                            .formatted(waited.elapsed().toSeconds()));
+                }
             }
         }
     }

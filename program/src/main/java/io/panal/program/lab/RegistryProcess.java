@@ -6,6 +6,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.Room;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
@@ -36,6 +37,7 @@ record RegistryProcess(LabSite site) {
         if (words.size() != 3) {
             throw CommandFailure.because("panal lab registry: ADDRESS:PORT and a directory are needed");
         }
+        boolean _ = OpenSsl.use();
         int colon = words.get(1).lastIndexOf(':');
         var address = new InetSocketAddress(
                 words.get(1).substring(0, colon), Integer.parseInt(words.get(1).substring(colon + 1)));
