@@ -45,7 +45,7 @@ until [ -e /out/stop ]; do
     number=$((number + 1)) began=$(date +%s%3N)
     if said=$($psql -h db -U postgres -qc "insert into rows values ('$HOSTNAME/$number')" 2>&1); then outcome=written; else outcome=failed; fi
     echo $outcome $HOSTNAME/$number $(($(date +%s%3N) - began)) $(date +%T) $said >>/out/rows
-    sleep 0.8
+    sleep 0.3
 done
 touch /out/stopped
 exec sleep infinity
@@ -69,7 +69,7 @@ class Visitor(threading.Thread):
             except Exception as failure:
                 self.failures.append(f"{time.strftime('%H:%M:%S')} {self.server.name}:{port} {failure!r}")
             self.seconds.append(time.monotonic() - began)
-            time.sleep(0.1)
+            time.sleep(0.04)
 
 
 def version_of(package):

@@ -10,15 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The docker client gets the answers that it got from Docker 28.5, but for `bench/compare/explained.txt`.
 ///
 /// `-Dpanal.compare=all` runs all recorded files of commands, and `-Dpanal.compare=run,swarm` the named ones.
+@ParameterizedClass(name = "on {0}")
+@ValueSource(strings = {"runc", "crun"})
 class RecordedAnswersTest {
     /// The files with the most commands for their time.
     private static final String USUAL = "list,inspect,exec,events,logs,copy,system,images,life";
@@ -31,15 +36,21 @@ class RecordedAnswersTest {
 
     private static DaemonProcess daemon;
 
-    @BeforeAll
-    static void start() throws Exception {
-        // The recordings have the name and the words of runc.
-        daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--default-runtime", "runc"));
+    @Parameter
+    private String runtime;
+
+    @BeforeParameterizedClassInvocation
+    static void start(String runtime) throws Exception {
+        daemon = new DaemonProcess(
+                Files.createDirectory(place.resolve(runtime)),
+                Map.of(),
+                List.of(),
+                List.of("--default-runtime", runtime));
         run(List.of("../setup/docker-buildx.sh", CLIENT.toString()));
         assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() throws IOException {
         daemon.closeWithContainers();
     }
@@ -64,7 +75,7 @@ class RecordedAnswersTest {
         words.addAll(List.of("--panal", "unix://" + daemon.socket()));
         words.addAll(List.of("--client", CLIENT.resolve("usr/bin/docker").toString()));
 
-        assertThat(run(words)).contains(" 0 with others");
+        assertThat(run(words)).as(runtime).contains(" 0 with others");
     }
 
     private static String run(List<String> words) throws IOException, InterruptedException {

@@ -30,6 +30,7 @@ class OrdinaryActionsIT {
     private static final String DATA = "/var/lib/postgresql/data";
     private static final String ABOVE = "/var/lib/postgresql";
     private static final String ANNOUNCEMENT = "leaves its data behind";
+    private static final int KINDS = 11;
 
     private final SplittableRandom chance = new SplittableRandom(Long.getLong("panal.seed", 1));
 
@@ -51,9 +52,9 @@ class OrdinaryActionsIT {
             deploy(service, mount).must();
             check(-1, "");
             List<Integer> deck = new ArrayList<>();
-            for (int action = 0; action < Integer.getInteger("panal.actions", 10); action++) {
+            for (int action = 0; action < Integer.getInteger("panal.actions", KINDS); action++) {
                 if (deck.isEmpty()) {
-                    IntStream.range(0, 10).forEach(deck::add);
+                    IntStream.range(0, KINDS).forEach(deck::add);
                     Collections.shuffle(deck, chance);
                 }
                 Ran ran = act(deck.removeLast());
@@ -83,7 +84,6 @@ class OrdinaryActionsIT {
                 client("service", "scale", "-d", name + "=0").must();
                 yield client("service", "scale", "-d", name + "=1");
             }
-            // PostgreSQL itself refuses a volume that it has filled from another path.
             case 2 ->
                 deploy(service, List.of(mount.getFirst().replace("2", "") + any(List.of("", "2")), mount.getLast()));
             case 3 ->
@@ -91,7 +91,9 @@ class OrdinaryActionsIT {
             case 4 -> {
                 Ran back = client("service", "rollback", "-d", name);
                 // The last change may have been the one from 0 replicas to 1.
-                client("service", "scale", "-d", name + "=1").must();
+                if (ask("service", "inspect", name).number("Spec.Mode.Replicated.Replicas") == 0) {
+                    client("service", "scale", "-d", name + "=1").must();
+                }
                 yield back;
             }
             case 5 -> {
@@ -121,11 +123,37 @@ class OrdinaryActionsIT {
                 client("service", "rm", name).must();
                 yield deploy(service, mount);
             }
+            case 9 -> mountAtTheOtherPathAndBack();
             default -> {
                 hasExtra = !hasExtra;
                 yield deploy(service, mount);
             }
         };
+    }
+
+    /// PostgreSQL refuses a volume that it has filled from above, and starts empty in one filled from below. Either
+    /// way the user is warned, and finds every row again at the former path.
+    private Ran mountAtTheOtherPathAndBack() throws IOException {
+        String name = "shop_" + service;
+        String other = mount.getLast().equals(DATA) ? ABOVE : DATA;
+        List<String> before = taskIds();
+        Ran moved = deploy(service, List.of(mount.getFirst(), other));
+        moved.must();
+        assertThat(moved.said()).contains(ANNOUNCEMENT);
+        Eventually.asserted(() -> assertThat(taskIds())
+                .filteredOn(id -> !before.contains(id))
+                .map(id -> ask("inspect", id).text("Status.State"))
+                .containsAnyOf("running", "failed"));
+        deploy(service, mount).must();
+        // A later rollback must not return to the path that PostgreSQL refuses.
+        return client("service", "update", "-d", "--label-add", "turn=" + chance.nextInt(), name);
+    }
+
+    private List<String> taskIds() {
+        return place.panal("one", "service", "ps", "-q", "--no-trunc", "shop_" + service)
+                .must()
+                .lines()
+                .toList();
     }
 
     /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.

@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -155,12 +156,18 @@ class ProblemsIT {
         run("small", command);
     }
 
+    @Test
+    void theOomKillerPrefersTasksToTheDaemon() {
+        assumeTrue(
+                Commands.run("sh", "-c", "echo -500 >/proc/self/oom_score_adj").isWell(),
+                "this host withholds CAP_SYS_RESOURCE, so no daemon can protect itself from the OOM killer");
+        onSmall("plain", SLEEP);
+
+        String scores = "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON);
+        Eventually.asserted(() -> assertThat(run("small", scores)).isEqualTo("-500\n0"));
+    }
+
     private void cureMemory(String command) {
-        // A daemon without CAP_SYS_RESOURCE keeps 0, and containerd then gives its shims 1.
-        assertThat(run(
-                        "small",
-                        "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON)))
-                .isIn("-500\n0", "0\n1");
         create("greedy", "--limit-memory=8m --restart-condition=none", "exec dd if=/dev/zero of=/dev/null bs=99M");
         Eventually.asserted(() -> assertThat(ask("one", "service ps greedy")).contains("out of memory"));
         ask("one", "service rm greedy");
