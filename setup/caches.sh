@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2154 # the launcher sets these variables
 # Makes the class caches of the program in $dist. Sourced by the launcher, whose Java, flags and class paths they must have.
 
 # Creates a cache of loaded and linked classes. Arguments: the cache's file, then the command that writes FILE.new.
@@ -5,7 +6,7 @@ make_cache() {
     cache=$1
     shift
     rm -f "$cache" "$cache.new"
-    if "$@" >"$dist/cache.log" 2>&1 && [ -s "$cache.new" ]; then
+    if "$@" >>"$dist/cache.log" 2>&1 && [ -s "$cache.new" ]; then
         mv "$cache.new" "$cache"
     else
         rm -f "$cache.new"
@@ -42,11 +43,14 @@ daemon_cache() {
         io.panal.program.Main
 }
 
+# The commands learn while the daemons do. Only the second cache of each pair needs the first.
 make_caches() {
-    command_cache cli.aot ''
-    command_cache machine.jsa cli.aot machine
+    true >"$dist/cache.log"
+    { command_cache cli.aot ''; command_cache machine.jsa cli.aot machine; } &
+    commands=$!
     if [ "$(id -u)" -eq 0 ] && command -v unshare >/dev/null 2>&1; then
         daemon_cache daemon.aot '' worker
         daemon_cache manager.jsa daemon.aot manager
     fi
+    wait "$commands"
 }

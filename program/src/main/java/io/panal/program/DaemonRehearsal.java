@@ -35,6 +35,7 @@ public final class DaemonRehearsal {
 
     private static void manager(List<String> program) throws IOException {
         try (var daemon = RehearsedDaemon.start(program)) {
+            daemon.awaitStart();
             daemon.play("version");
             daemon.play("swarm", "init", "--advertise-addr", "127.0.0.1");
             daemon.play("info");
@@ -57,6 +58,8 @@ public final class DaemonRehearsal {
         program.stream().filter(word -> !word.startsWith(LEARNS)).forEach(other::add);
         try (var manager = RehearsedDaemon.start(other);
                 var worker = RehearsedDaemon.start(program)) {
+            manager.awaitStart();
+            worker.awaitStart();
             connect(Long.toString(manager.pid()));
             manager.play("swarm", "init", "--advertise-addr", MANAGER_ADDRESS);
             String token = manager.play("swarm", "join-token", "-q", "worker").strip();
@@ -79,7 +82,8 @@ public final class DaemonRehearsal {
             manager.play("service", "rm", "one");
             worker.play("ps");
             worker.play("swarm", "leave");
-            manager.play("swarm", "leave", "--force");
+            // It learns nothing, and an orderly end takes two seconds.
+            manager.kill();
         }
     }
 

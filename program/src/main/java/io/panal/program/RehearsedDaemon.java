@@ -2,6 +2,7 @@ package io.panal.program;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
+import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.time.Deadline;
 import java.io.ByteArrayOutputStream;
@@ -35,7 +36,7 @@ final class RehearsedDaemon implements AutoCloseable {
         this.process = process;
     }
 
-    /// Starts the daemon and waits until it answers.
+    /// Starts the daemon, and returns before it answers.
     ///
     /// @param program the command that runs `panal`
     static RehearsedDaemon start(List<String> program) throws IOException {
@@ -53,13 +54,19 @@ final class RehearsedDaemon implements AutoCloseable {
                 "--host",
                 "unix://" + socket(place)));
         Process process = new ProcessBuilder(line).inheritIO().start();
-        var daemon = new RehearsedDaemon(place, process);
+        return new RehearsedDaemon(place, process);
+    }
+
+    void awaitStart() {
         boolean _ = holds(START_TIMEOUT, () -> Files.exists(socket(place)) || !process.isAlive());
-        return daemon;
     }
 
     private static Path socket(Path place) {
         return place.resolve("run").resolve("docker.sock");
+    }
+
+    void kill() {
+        process.destroyForcibly();
     }
 
     long pid() {
@@ -111,7 +118,9 @@ final class RehearsedDaemon implements AutoCloseable {
             Optional<ProcessHandle> containerd =
                     ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()));
             if (containerd.isPresent() && containerd.get().destroyForcibly()) {
-                boolean _ = holds(START_TIMEOUT, () -> !containerd.get().isAlive());
+                // An orphan counts as alive until the host's first process collects it, which can take seconds.
+                boolean _ = holds(
+                        START_TIMEOUT, () -> CommandLines.of(containerd.get()).isEmpty());
             }
         }
     }
