@@ -34,6 +34,7 @@
         <module>simulator</module>
         <module>web</module>
         <module>program</module>
+        <module>tidy/checks</module>
         <module>tidy</module>
     </modules>
 
@@ -187,17 +188,31 @@
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
         </dependency>
-        <dependency>
-            <groupId>org.junit.jupiter</groupId>
-            <artifactId>junit-jupiter</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.assertj</groupId>
-            <artifactId>assertj-core</artifactId>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
+
+    <profiles>
+        <!-- The launcher builds without tests, and so fetches none of their libraries. -->
+        <profile>
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>org.junit.jupiter</groupId>
+                    <artifactId>junit-jupiter</artifactId>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>org.assertj</groupId>
+                    <artifactId>assertj-core</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 
     <build>
         <pluginManagement>
@@ -207,35 +222,9 @@
                     <version>3.14.1</version>
                     <configuration>
                         <parameters>true</parameters>
-                        <showWarnings>true</showWarnings>
+                        <!-- setup/check has the warnings, Error Prone and NullAway; ./test and `mvn verify` run it. -->
+                        <proc>none</proc>
                     </configuration>
-                    <executions>
-                        <!-- Main code answers to every check; test code to the compiler's own. -->
-                        <execution>
-                            <id>default-compile</id>
-                            <configuration>
-                                <compilerArgs>
-                                    <arg>-Xlint:all,-processing,-classfile,-restricted</arg>
-                                    <arg>-Werror</arg>
-                                    <arg>-XDcompilePolicy=simple</arg>
-                                    <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:InvalidBlockTag:OFF -Xep:MissingSummary:OFF -Xep:UnescapedEntity:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF</arg>
-                                </compilerArgs>
-                                <annotationProcessorPaths>
-                                    <path>
-                                        <groupId>com.google.errorprone</groupId>
-                                        <artifactId>error_prone_core</artifactId>
-                                        <version>${errorprone.version}</version>
-                                    </path>
-                                    <path>
-                                        <groupId>com.uber.nullaway</groupId>
-                                        <artifactId>nullaway</artifactId>
-                                        <version>${nullaway.version}</version>
-                                    </path>
-                                </annotationProcessorPaths>
-                            </configuration>
-                        </execution>
-                    </executions>
                 </plugin>
                 <plugin>
                     <artifactId>maven-surefire-plugin</artifactId>
@@ -256,10 +245,10 @@
                                 <include>src/main/java/**/*.java</include>
                                 <include>src/test/java/**/*.java</include>
                             </includes>
+                            <!-- It also removes unused imports. -->
                             <palantirJavaFormat>
                                 <version>${palantir.version}</version>
                             </palantirJavaFormat>
-                            <removeUnusedImports/>
                             <importOrder/>
                         </java>
                     </configuration>

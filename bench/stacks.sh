@@ -45,7 +45,9 @@ printf 'FROM scratch\nCOPY busybox /bin/busybox\n' >"$work/context/Dockerfile"
 # Rounds of a client: the deployment, the same again, and all of it gone.
 rounds() {
     for _ in $(seq "$ROUNDS"); do
+        # shellcheck disable=SC2086 # options
         timed "$1" stack deploy $3 -c "$work/compose.yaml" bench >>"$work/$2-first"
+        # shellcheck disable=SC2086 # options
         timed "$1" stack deploy $3 -c "$work/compose.yaml" bench >>"$work/$2-again"
         "$1" stack rm bench >/dev/null
         until [ -z "$("$4" ps -q)" ]; do sleep 0.2; done

@@ -60,14 +60,28 @@
             <artifactId>panal-builder</artifactId>
             <version>${project.version}</version>
         </dependency>
-        <dependency>
-            <groupId>io.panal</groupId>
-            <artifactId>panal-containers</artifactId>
-            <version>${project.version}</version>
-            <type>test-jar</type>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
+
+    <profiles>
+        <!-- A build without tests makes no such jar. -->
+        <profile>
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.panal</groupId>
+                    <artifactId>panal-containers</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 
     <build>
         <plugins>

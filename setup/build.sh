@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2154 # the launcher sets these variables
 # Builds Panal in its source tree. Sourced by the launcher, which sets tree, dist and java_home.
 # Each build has its own directory, named by its content; program/target/panal is a link to the newest. So running programs
 # keep their build until they restart.
@@ -23,7 +24,7 @@ build() {
     take "$tree/program/target/panal"
     if [ "${1:-}" = always ] || ! is_current; then
         checksum=$(program_sources)
-        (cd "$tree" && JAVA_HOME=$java_home && export JAVA_HOME && panal_compile 9>&-) || exit 1
+        (cd "$tree" && JAVA_HOME=$java_home && export JAVA_HOME && panal_compile program 9>&-) || exit 1
         # ./test must not replace the jars while they are copied.
         { ! command -v flock >/dev/null 2>&1 || flock 8; lay_out 8>&-; } 8>"$tree/target/compile.lock"
     fi
@@ -60,6 +61,7 @@ remove_unused() {
             *) path=$old/ ;;
         esac
         # Running commands and machines have the path without links in their command lines.
+        # shellcheck disable=SC2062 # these are files, and the pattern comes from the input
         echo "$path" | grep -q -s -a -F -f - /proc/[0-9]*/cmdline || rm -rf "$old"
     done
 }
@@ -77,16 +79,18 @@ build_page() {
     page=$tree/program/target/page
     sources=$tree/web/page
     if has_page_changed; then
+        panal_say "the page must be built first, with npm and Node.js"
         panal_needs npm:npm
         lock
     fi
     # Another call may have built it in the meantime.
     if has_page_changed; then
-        echo "panal: building the page (the first time takes a minute) ..." >&2
+        has_page_libraries || panal_say "running npm ci, which fetches the page's libraries into $sources/node_modules ..."
+        panal_say "building the page (log: $page.log) ..."
         rm -rf "$page.new"
         (
             cd "$sources" || exit 1
-            [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci --no-audit --no-fund || exit 1
+            has_page_libraries || npm ci --no-audit --no-fund || exit 1
             node build.mjs "$page.new"
         ) >"$page.log" 2>&1 9>&- || { tail -n 20 "$page.log" >&2; fail "the page could not be built"; }
         rm -rf "$page" && mv "$page.new" "$page"
@@ -95,13 +99,17 @@ build_page() {
     ln -sfn "$page" "$dist/page"
 }
 
+has_page_libraries() {
+    [ -n "$(find "$sources/node_modules/.package-lock.json" -newer "$sources/package-lock.json" 2>/dev/null)" ]
+}
+
 has_page_changed() {
     [ ! -e "$page/index.html" ] || [ -n "$(find "$sources" -name node_modules -prune -o -newer "$page/index.html" -type f -print -quit)" ]
 }
 
 # pack package|release|play-image OPTIONS...
 pack() {
-    command=${1#play-} directory= architecture= runtime=
+    command=${1#play-} directory='' architecture='' runtime=''
     shift
     while [ $# -gt 0 ]; do
         case $command,$1,${2:+more},$directory in

@@ -75,7 +75,7 @@ done
 if [ ! -e "$place/made" ]; then
     began=$(date +%s)
     rm -rf --one-file-system "$root"
-    debootstrap --variant=minbase ${packages:+--include=$packages} "$suite" "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
+    debootstrap --variant=minbase ${packages:+--include=$packages} "$suite" "$root" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"} >"$place/debootstrap.log" 2>&1 ||
         fail "debootstrap failed: see $place/debootstrap.log"
     mkdir -p "$root/usr/lib/jvm" "$root/root/panal"
     if [ -n "$lend" ]; then
@@ -193,6 +193,7 @@ else
         inner=$(pgrep -P "$outer" | head -n 1)
     done
     within() {
+        # shellcheck disable=SC2086 # a list of words
         nsenter --target "$inner" --all env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
             TERM="${TERM:-dumb}" ${FRESH_ENVIRONMENT:-} "$@"
     }

@@ -1,10 +1,10 @@
+# shellcheck shell=sh
 # What the two commands, `./panal lab` and `./test`, do to a host before anything of Panal runs. Sourced by both.
 # Says what it installs; installs nothing that is there.
 
 # Commands that Panal needs on a host, each with the Debian package that brings it.
+# shellcheck disable=SC2034 # for the scripts that source this one
 PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy'
-# What the tests need beside that.
-PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk wg:wireguard-tools wireguard-go:wireguard-go npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs certutil:libnss3-tools prometheus-alertmanager:prometheus-alertmanager promtool:prometheus knotd:knot crun:crun'
 
 PANAL_JDK=openjdk-25-jdk-headless
 # For distributions without that package. The checksums are those that Adoptium's own images verify (adoptium/containers).
@@ -123,24 +123,20 @@ panal_install() {
     case " $* " in *" haproxy "*) systemctl disable haproxy >/dev/null 2>&1 || : ;; esac
 }
 
-# panal_needs COMMAND:PACKAGE...: installs the packages whose command is missing.
+# panal_needs COMMAND:PACKAGE...: installs the packages whose command is missing. A package without a command is known by a /PATH.
 panal_needs() {
     missing=
     for need in "$@"; do
-        PATH="$PATH:/usr/sbin:/sbin" command -v "${need%%:*}" >/dev/null 2>&1 || missing="$missing ${need##*:}"
+        case $need in
+            /*) [ -e "${need%%:*}" ] ;;
+            *) PATH="$PATH:/usr/sbin:/sbin" command -v "${need%%:*}" >/dev/null 2>&1 ;;
+        esac || missing="$missing ${need##*:}"
     done
     [ -n "$missing" ] || return 0
     [ "$(id -u)" -eq 0 ] || panal_fail "these Debian packages are missing:$missing; install them, or run this as root"
     command -v apt-get >/dev/null 2>&1 || panal_fail "install these, there is no apt-get here to do it:$missing"
     # shellcheck disable=SC2086 # one word a package
     panal_install $missing
-}
-
-# Debian's mkdocs with its theme, which has no command.
-panal_manual_tools() {
-    [ ! -x /usr/bin/mkdocs ] || [ ! -d /usr/share/doc/mkdocs-material ] || return 0
-    [ "$(id -u)" -eq 0 ] || panal_fail "the manual needs the Debian packages mkdocs and mkdocs-material: install them, or run this as root"
-    panal_install mkdocs mkdocs-material
 }
 
 # Prints apt's source of Debian 13, on this host's mirror.

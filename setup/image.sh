@@ -80,6 +80,7 @@ blob() {
 
 say "packing the image"
 # The largest blob of an image is its only layer; the others are its manifest and its configuration.
+# shellcheck disable=SC2012 # the names are digests
 cp "$system/blobs/sha256/$(ls -S "$system/blobs/sha256" | head -n 1)" "$work/first"
 first_content=$(find "$system/blobs" -type f -size -1000k -exec sed -n 's/.*"diff_ids":\["\([^"]*\)".*/\1/p' {} +)
 blob "$work/first" layer.v1.tar+gzip

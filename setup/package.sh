@@ -89,6 +89,7 @@ jlink() {
 # A version grows with each commit; that of a release is the plain one.
 version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
 moment=$(git -C "$tree" log -1 --format=%ct 2>/dev/null) || moment=$(stat -c %Y "$tree/pom.xml")
+# shellcheck disable=SC2031 # host.sh has another variable of this name
 if commit=$(git -C "$tree" rev-parse --short HEAD 2>/dev/null) && [ -z "$release" ]; then
     version=$version+$(date -u -d "@$moment" +%Y%m%d.%H%M%S).$commit
 fi
@@ -158,6 +159,7 @@ if [ "$architecture" = "$own" ]; then
     # Where it will lie, as nobody else sees it.
     [ -d /usr/lib/panal ] || { mkdir /usr/lib/panal && made=/usr/lib/panal; }
     say "making the class caches"
+    # shellcheck disable=SC2016 # for the inner shell
     unshare --mount --propagation private -- sh -c 'mount --bind "$1" /usr/lib/panal && /usr/lib/panal/panal caches' sh "$home" \
         && [ -e "$home/cli.aot" ] && [ -e "$home/machine.jsa" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
         || { tail -n 20 "$home/cache.log" >&2; fail "the class caches could not be made"; }

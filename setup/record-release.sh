@@ -42,6 +42,7 @@ holds() {
 # Containers' records name the daemon's directories, so the test mounts them at the same place.
 start() {
     mkdir "$1"
+    # shellcheck disable=SC2016 # for the inner shell
     unshare --net --mount sh -c 'ip link set lo up && mount --bind "$1" /mnt &&
         exec "$0" daemon --data-root /mnt/data --exec-root /mnt/run --config-file /dev/null' "$panal" "$1" >"$1.log" 2>&1 &
     holds "$1" version
@@ -68,6 +69,7 @@ nsenter -t "$second" -n sh -c 'ip address add 10.254.254.2/24 dev cable && ip li
     worker network create --subnet 10.31.0.0/24 --label team=red own
     worker volume create --label team=red notes
     # shellcheck disable=SC2086
+    # shellcheck disable=SC2016 # for the container's shell
     worker run --name ended $shell --volume notes:/notes --network own --env B=2 --memory 64m --tmpfs /scratch small:1 /busybox sh -c \
         'echo written >>/own; echo noted >>/notes/file; echo $B $(/busybox cat /layer /own /notes/file); exit 3' || [ $? -eq 3 ]
     # shellcheck disable=SC2086

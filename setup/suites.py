@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""setup/suites.py [--plan] WORD...   runs compiled tests with JUnit's console launcher. ./test calls it, and explains the words.
+"""setup/suites.py [--plan|--suites] WORD...   runs compiled tests with JUnit's console launcher. ./test calls it, and explains the words.
 
-With --plan it only checks the words, says what will run, and prints what that needs: nothing, root, or also the built program.
+With --plan it only checks the words, says what will run, and prints what that needs: nothing, root, or also the built program;
+then Debian's packages. --suites lists the suites.
 docs/decisions/test-suites.md says why Maven does not run the tests.
 """
+import argparse
 import collections
 import ctypes
 import dataclasses
@@ -19,12 +21,20 @@ import sys
 import time
 from xml.etree import ElementTree
 
+import changes
+import pace
+
 TREE = pathlib.Path(__file__).resolve().parent.parent
 USUAL = ["core", "modules", "lab"]
 # Nothing in these depends on time or on the host: they need no root, and get no second try.
 PURE = ["core", "seeds"]
-# Several processes for each core, because tests wait for kernels and elections. One with machines counts twice.
-SLOTS = 3 * min(max(len(os.sched_getaffinity(0)), 2), 4)
+BUDGET_MINUTES = 50
+# A suite starts only if it may take this much longer than expected.
+MARGIN = 1.15
+# At a pace of 1: compiling the program, making its class caches, compiling the tests, and installing one package.
+PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
+# In place of a module: the job is one of setup/check, which ends with this status if it cannot run here.
+CHECK, CHECK_SKIPPED = "check", 77
 TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
@@ -33,14 +43,14 @@ JAVA_OPTIONS = """
     -Djunit.platform.discovery.issue.severity.critical=WARNING
     """.split()
 
-Suite = collections.namedtuple("Suite", "minutes subject")
+Suite = collections.namedtuple("Suite", "subject needs covers")
 # outcome: passed, failed, skipped or flaky. type: the full name of the class; empty if a whole process failed.
 Result = collections.namedtuple("Result", "outcome type name reason log")
 
 
 @dataclasses.dataclass
 class Job:
-    """One Java process. Without a module, it checks the format of the sources."""
+    """One process: Java with test classes of a module, or a check of the sources."""
     suite: str
     seconds: int
     module: str
@@ -51,7 +61,15 @@ class Job:
     @property
     def name(self):
         subject = simple(self.classes[0]) if self.suite not in USUAL or len(self.classes) == 1 else ""
-        return "-".join(filter(None, [self.suite, self.module or "format", subject, self.method, "again" * self.is_retry]))
+        return "-".join(filter(None, [self.suite, self.module, subject, self.method, "again" * self.is_retry]))
+
+    def source(self, name):
+        return "setup/check" if self.module == CHECK else f"{self.module}/src/test/java/{name.replace('.', '/')}.java"
+
+    @property
+    def is_filler(self):
+        """Pure tests start last, and take the processor time that the others leave."""
+        return self.suite in PURE and self.module != CHECK
 
     @property
     def slots(self):
@@ -71,18 +89,26 @@ def duration(seconds):
     return "%d:%02d" % divmod(round(seconds), 60)
 
 
+def minutes(seconds):
+    return f"about {round(seconds / 60)} minutes" if seconds >= 90 else "about a minute"
+
+
 def read_suites():
     """The suites by name, and jobs that have each test class of the tree exactly once."""
     suites, lines = {}, []
     for line in (TREE / "setup/suites.txt").read_text().splitlines():
         if line[:1].isalpha():
-            suite, minutes, subject = line.split(maxsplit=2)
-            suites[suite] = Suite(int(minutes), subject)
+            suite, subject = line.split(maxsplit=1)
+            suites[suite] = Suite(subject, [], [])
+        elif line.split()[:1] in (["needs"], ["covers"]):
+            kind, *words = line.split()
+            getattr(suites[suite], kind).extend(words)
         elif line.strip()[:1].isdigit():
             seconds, module, *patterns = line.split()
             lines.append((Job(suite, int(seconds), module, []), patterns))
     sources = [path.relative_to(TREE).with_suffix("").parts for path in sorted(TREE.glob("*/src/test/java/**/*.java"))]
     left = {".".join(parts[4:]): parts[0] for parts in sources if re.search(r"^Test|(Tests?|IT)$", parts[-1])}
+    left |= {patterns[0]: CHECK for job, patterns in lines if job.module == CHECK}
     for job, patterns in sorted(lines, key=lambda line: line[1] == ["*"]):
         for pattern in patterns:
             found = [name for name, module in left.items() if module == job.module and fits(name, pattern)]
@@ -92,17 +118,16 @@ def read_suites():
             left = {name: module for name, module in left.items() if name not in found}
     if left:
         sys.exit(f"no suite has {', '.join(left)}: add a line to setup/suites.txt")
-    jobs = [job for job, _ in lines if job.classes]
-    return suites, jobs + [Job("core", 60, "", [])] * (TREE / "pom.xml").exists()
+    return suites, [job for job, _ in lines if job.classes]
 
 
 def choose(words, suites, jobs):
     """The names of the suites that run whole, and all jobs."""
-    groups = {"all": list(suites), "rest": [name for name in suites if name not in USUAL], **{name: [name] for name in suites}}
+    groups = {"all": list(suites), "changed": list(suites), "rest": [name for name in suites if name not in USUAL], **{name: [name] for name in suites}}
     whole = [name for name in suites if any(name in groups.get(word, []) for word in words)]
     tests = [word.removesuffix("()").partition("#")[::2] for word in words if word not in groups]
     for pattern, method in tests:
-        sources = [TREE / job.module / "src/test/java" / (name.replace(".", "/") + ".java") for job in jobs for name in job.classes if fits(name, pattern)]
+        sources = [TREE / job.source(name) for job in jobs for name in job.classes if fits(name, pattern)]
         if not sources:
             near = difflib.get_close_matches(pattern, [*groups, *(simple(name) for job in jobs for name in job.classes)], 1)
             sys.exit(f"there is no suite or test class {pattern!r}. {''.join(f'Did you mean {name}? ' for name in near)}See ./test --help")
@@ -113,8 +138,48 @@ def choose(words, suites, jobs):
         for method in sorted({method for _, method in tests}):
             classes = [name for name in job.classes if any(fits(name, pattern) for pattern, named in tests if named == method)]
             if classes and job.suite not in whole:
-                chosen.append(dataclasses.replace(job, classes=classes, method=method))
+                chosen.append(dataclasses.replace(job, classes=classes, method=method, seconds=job.seconds * len(classes) // len(job.classes)))
     return whole, chosen
+
+
+def touched_suites(suites, jobs):
+    """The suites whose subject, tests, or tests' helpers have changed; that of the newest change first."""
+    sources = {name: [job.source(each) for job in jobs if job.suite == name for each in job.classes] for name in suites}
+    texts = {name: "".join((TREE / source).read_text() for source in sources[name]) for name in suites}
+
+    def touches(path, name):
+        is_helper = "/src/test/" in path and re.search(rf"\b{re.escape(pathlib.Path(path).stem)}\b", texts[name]) \
+            and any(source.startswith(path.partition("/")[0] + "/") for source in sources[name])
+        is_covered = "/src/test/" not in path and any(fnmatch.fnmatchcase(changes.place(path) + "/", each + "/*") for each in suites[name].covers)
+        return path in sources[name] or is_helper or is_covered
+
+    names = changes.rotated([name for name in suites if name not in USUAL])
+    return list(dict.fromkeys(name for paths in changes.newest_files() for name in names if any(touches(path, name) for path in paths)))
+
+
+def rounds(suites, whole, jobs, seconds_left):
+    """Yields each title with the jobs that run together: ./test's own and the named tests, the touched suites, the others.
+
+    It chooses a round only when the one before has ended, and takes the suites that fit then.
+    """
+    if first := [job for job in jobs if job.suite in USUAL or job.suite not in whole]:
+        yield "First", first
+    waiting = changes.rotated([name for name in whole if name not in USUAL])
+    for title, names in ("Touched by the newest changes", touched_suites(suites, jobs)), ("In turn", list(waiting)):
+        while True:
+            chosen = []
+            for name in filter(waiting.__contains__, names):
+                more = chosen + [job for job in jobs if job.suite == name]
+                if pace.nominal(more) * pace.current() * MARGIN <= seconds_left():
+                    chosen = more
+                    waiting.remove(name)
+            if not chosen:
+                break
+            yield title, chosen
+
+
+def announce(title, jobs):
+    return f"{title}: {', '.join(dict.fromkeys(job.suite for job in jobs))} ({minutes(pace.nominal(jobs) * pace.current())})"
 
 
 def end_with_parent():
@@ -127,16 +192,16 @@ class Process:
     def __init__(self, job, logs, properties):
         self.job, self.log, self.reports, self.began = job, logs / f"{job.name}.log", logs / job.name, time.monotonic()
         with open(self.log, "w") as log:
-            self.child = subprocess.Popen(self.command(properties), cwd=TREE / job.module, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                          preexec_fn=end_with_parent)
+            self.child = subprocess.Popen(self.command(properties), cwd=TREE if job.module == CHECK else TREE / job.module,
+                                          stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=end_with_parent)
 
     def command(self, properties):
         job = self.job
-        if not job.module:
-            return ["mvn", "-B", "-ntp", "spotless:check"]
+        if job.module == CHECK:
+            return ["setup/check", *job.classes]
         target = TREE / job.module / "target"
         path = f"{target}/test-classes:{target}/classes:" + (TREE / "tidy/target/class-path").read_text().strip()
-        return [os.environ["JAVA_HOME"] + "/bin/java", *JAVA_OPTIONS, *properties, "-cp", path,
+        return ["nice", "-n", "8" if job.is_filler else "0", os.environ["JAVA_HOME"] + "/bin/java", *JAVA_OPTIONS, *properties, "-cp", path,
                 "org.junit.platform.console.ConsoleLauncher", "execute", "--disable-banner", "--disable-ansi-colors", "--details=testfeed",
                 f"--reports-dir={self.reports}", *(f"--select-class={name}" for name in job.classes),
                 *([f"--include-methodname=.*#{re.escape(job.method)}"] if job.method else [])]
@@ -151,8 +216,9 @@ class Process:
     def results(self):
         """A process also fails if it ends badly without a failed test, or reports nothing of one of its classes."""
         status = self.child.returncode
-        if not self.job.module:
-            return [Result("failed" if status else "passed", "", "the sources' format", "mvn spotless:apply mends it", self.log)]
+        if self.job.module == CHECK:
+            [name], outcome = self.job.classes, {0: "passed", CHECK_SKIPPED: "skipped"}.get(status, "failed")
+            return [Result(outcome, name, name, self.log.read_text(errors="replace"), self.log)]
         try:
             results = [self.result(case) for case in ElementTree.parse(self.reports / "TEST-junit-jupiter.xml").iter("testcase")]
         except (OSError, ElementTree.ParseError):
@@ -181,17 +247,18 @@ def having(outcome, results):
     return [result for result in results if result.outcome == outcome]
 
 
-def run(jobs, logs, properties):
+def run(jobs, logs, properties, may_start=lambda job: True):
     """Yields each process with its results when it has ended.
 
     Daemons in machines would starve tests with deadlines, so they start after these. Pure tests then fill their waits.
     """
-    waiting, running = sorted(jobs, key=lambda job: (job.suite in PURE, job.slots, -job.seconds)), []
+    waiting, running = sorted(jobs, key=lambda job: (job.is_filler, job.slots, -job.seconds)), []
     began = said = time.monotonic()
     try:
         while waiting or running:
-            while waiting and sum(each.job.slots for each in running) + waiting[0].slots <= SLOTS:
-                running.append(Process(waiting.pop(0), logs, properties))
+            while waiting and sum(each.job.slots for each in running) + waiting[0].slots <= pace.SLOTS:
+                if may_start(job := waiting.pop(0)):
+                    running.append(Process(job, logs, properties))
             time.sleep(0.2)
             for process in [each for each in running if each.has_ended()]:
                 running.remove(process)
@@ -238,14 +305,14 @@ def try_again(job, results, logs, properties):
     return [result for result in results if result.type not in classes and result.outcome != "failed"] + first + second
 
 
-def summary(results, suites, whole):
-    """The closing lines. results: by suite."""
+def summary(results, suites, whole, late):
+    """The closing lines. results: by suite; late: the jobs that the budget had no time for."""
     yield f"\n{'suite':<10}{'passed':>7}{'failed':>8}{'skipped':>9}  subject"
     for name in filter(results.get, suites):
         passed, failed, skipped = counts(results[name])
         yield f"{name:<10}{passed:7}{failed:8}{skipped:9}  {suites[name].subject if name in whole else 'only the named tests'}"
     every = sum(results.values(), [])
-    if left_out := [name for name in suites if name not in results]:
+    if left_out := [name for name in suites if name not in results and name not in whole]:
         yield f"Left out: {', '.join(left_out)}. ./test NAME runs one, ./test all runs all."
     reasons = [(simple(each.type), re.sub(r"^.*Assumption failed: ", "", each.reason.partition("\n")[0])) for each in having("skipped", every)]
     for (name, reason), count in sorted(collections.Counter(reasons).items()):
@@ -253,7 +320,14 @@ def summary(results, suites, whole):
     for outcome, label in ("failed", "FAILED"), ("flaky", "FLAKE, passed only at its second try"):
         for result in having(outcome, every):
             yield f"{label}: {result.name} ({result.log.relative_to(TREE)})"
+    if late:
+        yield lack_of_time(late, results)
     yield "%d passed, %d failed, %d skipped" % counts(every)
+
+
+def lack_of_time(late, begun):
+    names = [name for job in late for name in (map(simple, job.classes) if job.suite in begun else [job.suite])]
+    return f"Left out for lack of time: ./test {' '.join(dict.fromkeys(names))}"
 
 
 def counts(results):
@@ -271,29 +345,95 @@ def new_logs():
     return logs
 
 
-def main(arguments):
-    properties = [word for word in arguments if word.startswith("-D")]
-    words = [word for word in arguments if word not in properties and word != "--plan"] or USUAL
-    if any(re.match(r"-D(test|it\.test|skip\w+|groups)(=|$)", word) for word in properties):
-        sys.exit("./test takes no options of Maven: name a suite or a class, as in ./test RoutingMeshTest")
-    suites, jobs = read_suites()
-    whole, jobs = choose(words, suites, jobs)
-    if "--plan" in arguments:
-        # Suites that run together fill each other's waits.
-        minutes = [suites[name].minutes for name in whole]
-        took = f": about {round(0.25 * max(minutes) + 0.75 * sum(minutes))} minutes on 2 cores" if whole else ""
-        first = "" if (TREE / "target/compiled").exists() else ", and 5 minutes for the first build and its downloads"
-        print(f"Testing {', '.join(whole + [word for word in words if word not in ('all', 'rest', *suites)])}{took}{first}.", file=sys.stderr)
-        print("nothing" if all(job.suite in PURE for job in jobs) else "program" if any(job.module == "program" for job in jobs) else "root")
-        return 0
-    logs, by_suite = new_logs(), collections.defaultdict(list)
+def is_installed(need):
+    sign = need.partition(":")[0]
+    return os.path.exists(sign) if sign.startswith("/") else shutil.which(sign, path=os.environ["PATH"] + ":/usr/sbin:/sbin")
+
+
+def plan(options, suites, whole, jobs):
+    level = "nothing" if all(job.suite in PURE for job in jobs) else "program" if any(job.module == "program" for job in jobs) else "root"
+    needs = [*(os.environ.get("PANAL_NEEDS", "").split() if level != "nothing" else []), *(need for job in jobs for need in suites[job.suite].needs)]
+    needs = [need for need in dict.fromkeys(needs) if not is_installed(need)]
+    steps = {"target/compiled-program": PROGRAM_SECONDS, "tidy/target/class-path": TESTS_SECONDS, "program/target/panal": CACHES_SECONDS * (level == "program")}
+    before = len(needs) * PACKAGE_SECONDS + sum(seconds for made, seconds in steps.items() if not (TREE / made).exists())
+    if options.minutes is None:
+        took = minutes((before + pace.nominal(jobs)) * pace.current()) + " on this host" + ", installing and building included" * (before > 30)
+        print(f"Testing {', '.join(whole + [word for word in options.words if word not in ('all', 'rest', *suites)])}: {took}.", file=sys.stderr)
+    else:
+        print(f"Testing the suites that fit into {options.minutes:g} minutes on this host.", file=sys.stderr)
+    print(level, *needs)
+
+
+def show_choice(options, suites, whole, jobs):
+    chosen = []
+
+    def seconds_left():
+        return options.minutes * 60 - sum(map(pace.nominal, chosen)) * pace.current()
+
+    for title, some in [("At once", jobs)] if options.minutes is None else rounds(suites, whole, jobs, seconds_left):
+        print(announce(title, some))
+        chosen.append(some)
+    if late := [job for job in jobs if job not in sum(chosen, [])]:
+        print(lack_of_time(late, []))
+
+
+def test(options, suites, whole, jobs):
+    logs, ended, by_suite = new_logs(), [], collections.defaultdict(list)
+    end = time.monotonic() - options.spent + 60 * (float("inf") if options.minutes is None else options.minutes)
+
+    def is_repeated(job, results):
+        return having("failed", results) and is_ci() and job.suite not in PURE
+
+    def seconds_left():
+        """Without the time for the second tries."""
+        return end - time.monotonic() - sum(pace.nominal([job]) for job, results in ended if is_repeated(job, results)) * pace.current()
+
+    def may_start(job):
+        return job.suite in USUAL or job.suite not in whole or pace.nominal([job]) * pace.current() <= seconds_left()
+
     print(f"The logs are in {logs.relative_to(TREE)}.")
-    for process, results in list(run(jobs, logs, properties)):
-        if having("failed", results) and is_ci() and process.job.suite not in PURE:
-            results = try_again(process.job, results, logs, properties)
-        by_suite[process.job.suite] += results
-    print(*summary(by_suite, suites, whole), sep="\n")
+    pace.probe()
+    for title, some in [("", jobs)] if options.minutes is None else rounds(suites, whole, jobs, seconds_left):
+        if title:
+            print(announce(title, some))
+        began, before = time.monotonic(), len(ended)
+        for process, results in run(some, logs, options.properties, may_start):
+            ended.append((process.job, results))
+        if not options.properties and all(job.suite in whole and not having("failed", results) for job, results in ended[before:]):
+            pace.learn([job for job, _ in ended[before:]], time.monotonic() - began)
+    for job, results in ended:
+        by_suite[job.suite] += try_again(job, results, logs, options.properties) if is_repeated(job, results) else results
+    print(*summary(by_suite, suites, whole, [job for job in jobs if job not in [each for each, _ in ended]]), sep="\n")
     return 1 if having("failed", sum(by_suite.values(), [])) else 0
+
+
+def read_options(arguments):
+    parser = argparse.ArgumentParser(prog="./test", usage="see ./test --help", add_help=False, allow_abbrev=False)
+    parser.add_argument("words", nargs="*")
+    parser.add_argument("--minutes", type=float)
+    parser.add_argument("--spent", type=int, default=0, help="the seconds that installing and building have taken")
+    for flag in "--plan", "--suites", "--dry-run":
+        parser.add_argument(flag, action="store_true")
+    options = parser.parse_intermixed_args([word for word in arguments if not word.startswith("-D")])
+    options.properties = [word for word in arguments if word.startswith("-D")]
+    if any(re.match(r"-D(test|it\.test|skip\w+|groups)(=|$)", word) for word in options.properties):
+        sys.exit("./test takes no options of Maven: name a suite or a class, as in ./test RoutingMeshTest")
+    if options.minutes is not None and not (options.minutes >= 0 and options.words):
+        sys.exit("--minutes needs a number from 0 up, and suites to choose from, as in ./test changed --minutes 20")
+    if options.minutes is None and "changed" in options.words:
+        options.minutes = BUDGET_MINUTES
+    options.words = options.words or USUAL
+    return options
+
+
+def main(arguments):
+    options, (suites, jobs) = read_options(arguments), read_suites()
+    if options.suites:
+        for name, suite in suites.items():
+            seconds = pace.nominal([job for job in jobs if job.suite == name]) * pace.current()
+            print(f"  {name:<9} {max(round(seconds / 60), 1):2}  {suite.subject}")
+        return 0
+    return (show_choice if options.dry_run else plan if options.plan else test)(options, suites, *choose(options.words, suites, jobs))
 
 
 if __name__ == "__main__":

@@ -78,6 +78,20 @@
             <artifactId>junit-platform-console</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Only for the order of the build. -->
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-checks</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>
@@ -93,6 +107,25 @@
                         </goals>
                         <configuration>
                             <outputFile>${project.build.directory}/class-path</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <target>
+                                <exec executable="${project.basedir}/../setup/check" failonerror="true">
+                                    <arg value="error-prone" />
+                                </exec>
+                                <echo level="warning">Maven has skipped all integration tests, and the other tests of the module program: they need the built program and root. Run them with: sudo ./test all</echo>
+                            </target>
                         </configuration>
                     </execution>
                 </executions>

@@ -80,22 +80,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <!-- Generated code answers to its generator, not to our checks. -->
-            <plugin>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>default-compile</id>
-                        <configuration>
-                            <compilerArgs combine.self="override">
-                                <arg>-Xlint:none</arg>
-                                <arg>-proc:none</arg>
-                            </compilerArgs>
-                            <annotationProcessorPaths combine.self="override"/>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 </project>

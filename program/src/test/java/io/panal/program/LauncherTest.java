@@ -30,6 +30,7 @@ class LauncherTest {
     private static final String MAVEN = """
             #!/bin/sh
             trap 'printf "\\033[0m"' EXIT
+            echo "$*" >>target/maven-calls
             echo '[INFO] Building Panal core 0.2.0       [2/22]'
             ! grep ERROR program/src/main/source || exit 1
             mkdir -p program/target/jars tidy/target && echo >tidy/target/class-path
@@ -116,6 +117,42 @@ class LauncherTest {
                 .contains("cannot find symbol", "the build failed")
                 .doesNotContain("\033");
         assertThat(target().resolve("panal").toRealPath()).isEqualTo(first);
+    }
+
+    @Test
+    void theLauncherBuildsNoTestsAndNeitherBuildUndoesTheOther() throws IOException, InterruptedException {
+        Path calls = tree().resolve("target/maven-calls");
+        Path first = built("one");
+        compileTests();
+        assertThat(buildSays()).isEmpty();
+        compileTests();
+        Files.createFile(
+                Files.createDirectories(tree().resolve("program/src/test")).resolve("source"));
+        assertThat(buildSays()).isEmpty();
+
+        assertThat(Files.readAllLines(calls))
+                .map(call -> call.contains("maven.test.skip"))
+                .containsExactly(true, false);
+        assertThat(target().resolve("panal").toRealPath()).isEqualTo(first);
+    }
+
+    @Test
+    void testsAreCompiledAgainAfterTheLauncherHasCompiledTheirModule() throws IOException, InterruptedException {
+        Path test = Files.createFile(
+                Files.createDirectories(target().resolve("test-classes")).resolve("A.class"));
+        Files.setLastModifiedTime(test, FileTime.fromMillis(0));
+        Files.createFile(Files.createDirectories(target().resolve("classes")).resolve("B.class"));
+        Path _ = built("one");
+        assertThat(test).exists();
+
+        compileTests();
+
+        assertThat(test).doesNotExist();
+    }
+
+    private void compileTests() throws IOException, InterruptedException {
+        String script = "cd \"$0\" && . setup/host.sh && . setup/compile.sh && panal_compile tests";
+        assertThat(start("/bin/sh", "-c", script, tree().toString()).waitFor()).isZero();
     }
 
     private String buildSays() throws IOException {

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,12 +18,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The runner behind `./test`, in a tree with a few tests that behave as the property `sample` says.
 class SuitesTest {
     private static final String SUITES = """
-            core 1 pure
-            modules 1 quick
+            core pure
+            modules quick
                 1 sample *
-            lab 1 real
-            slow 1 slow
-                1 sample SlowTest
+            lab real
+            slow slow
+                needs absent-command:slow-package sh:dash
+                covers sample/slow
+                100 sample SlowTest
+            other as slow
+                covers sample/other
+                100 sample OtherTest
             """;
 
     private static final String SAMPLE = """
@@ -45,13 +50,15 @@ class SuitesTest {
 
     @BeforeAll
     static void makeTree() throws IOException {
-        write("setup/suites.py", Files.readString(Path.of("../setup/suites.py")));
+        for (String script : List.of("setup/suites.py", "setup/changes.py", "setup/pace.py")) {
+            write(script, Files.readString(Path.of("..", script)));
+        }
         write("setup/suites.txt", SUITES);
         String junit = Stream.of(System.getProperty("java.class.path").split(":"))
                 .filter(entry -> entry.matches(".*/(junit|open-?test|apiguardian)[^/]*"))
                 .collect(Collectors.joining(":"));
         write("tidy/target/class-path", junit);
-        for (String name : List.of("QuickTest", "SlowTest")) {
+        for (String name : List.of("QuickTest", "SlowTest", "OtherTest")) {
             Path source = write("sample/src/test/java/sample/%s.java".formatted(name), SAMPLE.formatted(name));
             String[] words = {"-cp", junit, "-d", tree + "/sample/target/test-classes", source.toString()};
             assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, words))
@@ -67,7 +74,7 @@ class SuitesTest {
     @ParameterizedTest(name = "CI={0} ./test {1}: {3}")
     @CsvSource(delimiter = '|', textBlock = """
             false | -Dsample=good   | 0 | Left out: .*slow.*Skipped: 1 in QuickTest, because this host lacks it
-            false | all             | 0 | 2 passed, 0 failed, 2 skipped
+            false | all             | 0 | 3 passed, 0 failed, 3 skipped
             false | SlowTest#works  | 0 | 1 passed, 0 failed, 0 skipped
             false | SlowTest#typo   | 1 | SlowTest has no method typo
             false | slwo            | 1 | no suite or test class .*Did you mean slow
@@ -81,12 +88,51 @@ class SuitesTest {
             """)
     void theStatusAndTheClosingLinesSayWhatHappened(String ci, String word, int status, String said) throws Exception {
         Files.deleteIfExists(tree.resolve("sample/tried"));
-        var builder = new ProcessBuilder("python3", tree + "/setup/suites.py", word).redirectErrorStream(true);
-        builder.environment().putAll(Map.of("CI", ci, "JAVA_HOME", System.getProperty("java.home")));
 
+        assertThat(shell("CI=%s python3 setup/suites.py '%s'".formatted(ci, word), status))
+                .containsPattern("(?s)" + said);
+    }
+
+    /// Either slow suite needs 74 seconds with its margin, and both together 84.
+    @ParameterizedTest(name = "at a pace of {0}, ./test {1}: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            1  | changed             | First: modules.*3 passed, 0 failed
+            50 | changed             | Left out for lack of time: ./test slow other.1 passed, 0 failed
+            1  | rest --minutes 1    | Left out for lack of time: ./test slow other.0 passed, 0 failed
+            1  | rest --minutes 1.35 | 2 passed, 0 failed
+            1  | changed --spent 2990 | Left out for lack of time: ./test slow other.1 passed, 0 failed
+            50 | all                 | 3 passed, 0 failed
+            1  | --plan modules      | \\nroot$
+            1  | --plan slow         | about 2 minutes on this host.*root absent-command:slow-package$
+            10 | --plan slow         | about 2. minutes on this host
+            """)
+    void theHostsPaceDecidesWhatIsAnnouncedAndWhatFits(int pace, String words, String said) throws Exception {
+        assertThat(shell("PANAL_TEST_PACE=%d python3 setup/suites.py %s".formatted(pace, words), 0))
+                .containsPattern("(?s)" + said);
+    }
+
+    @Test
+    void touchedSuitesComeFirstAndTheOthersTakeTurns() throws Exception {
+        String commit = "git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a --allow-empty; ";
+        String choice = "PANAL_TEST_PACE=1 python3 setup/suites.py rest --minutes 1.3 --dry-run";
+        shell("git init -q; export GIT_COMMITTER_DATE=2020-01-01T00:00:00; " + commit, 0);
+
+        assertThat(shell(commit + choice, 0)).startsWith("In turn: slow (").endsWith("./test other\n");
+        assertThat(shell(commit + choice, 0)).startsWith("In turn: other (").endsWith("./test slow\n");
+        write("sample/src/main/java/io/panal/sample/slow/Part.java", "");
+        assertThat(shell(choice, 0)).startsWith("Touched by the newest changes: slow (");
+        assertThat(shell(commit + commit + choice, 0)).startsWith("Touched by the newest changes: slow (");
+        assertThat(shell("echo >>sample/src/test/java/sample/OtherTest.java; " + commit + choice, 0))
+                .startsWith("Touched by the newest changes: other (");
+    }
+
+    private static String shell(String line, int status) throws IOException, InterruptedException {
+        var builder =
+                new ProcessBuilder("sh", "-ec", line).directory(tree.toFile()).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process run = builder.start();
-
-        assertThat(run.inputReader().readAllAsString()).containsPattern("(?s)" + said);
-        assertThat(run.waitFor()).isEqualTo(status);
+        String said = run.inputReader().readAllAsString();
+        assertThat(run.waitFor()).as(said).isEqualTo(status);
+        return said;
     }
 }

@@ -1,0 +1,88 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/// A lab that fails, is interrupted, and is switched off.
+class InterruptedLabIT extends OnOneLab {
+    /// Beginnings of output lines: while machines are created, nodes join and tasks start.
+    private static final List<String> MOMENTS =
+            List.of("  $ panal machine create", "4. Join the managers", "7. Scale it");
+
+    @Test
+    @Order(1)
+    void aLabThatCannotBeFinishedSaysWhyAndHowToGoOn() throws Exception {
+        Ran failed = lab("--cidr", place.network() + "1/29");
+        assertThat(failed.status()).isEqualTo(1);
+        assertThat(failed.err().lines())
+                .anyMatch(line -> line.contains("no free address"))
+                .last()
+                .isEqualTo("When you have solved this, panal lab continues from here, panal lab rm removes the lab.");
+        lab("rm").must();
+        leavesNothing();
+    }
+
+    @Test
+    @Order(2)
+    void anInterruptedLabSaysHowToGoOnAndGoesOn() throws Exception {
+        for (String moment : MOMENTS) {
+            interruptAt(moment);
+        }
+
+        Ran ran = lab("--cidr", place.cidr());
+
+        assertThat(ran.must()).contains("every address serves the same page").contains("The lab is ready");
+        assertThat(ran.out()).contains("5. Join the workers").contains("6 already running");
+        assertThat(lab("status").must()).contains("docker-swarm-worker-3", " Leader ", "10/10");
+    }
+
+    @Test
+    @Order(3)
+    void aStoppedLabStartsAgain() {
+        assertThat(lab("stop").must()).contains("6 machines are off");
+        assertThat(lab("start").must()).contains(" Leader ").doesNotContain(" Down ");
+    }
+
+    @Test
+    @Order(4)
+    void aRemovedLabLeavesNothing() throws IOException {
+        assertThat(lab("rm").must()).contains("6 machines removed");
+        leavesNothing();
+    }
+
+    /// Does what a terminal does at Ctrl-C: signals every process in the foreground. In a shell's background, where
+    /// tests may run, processes ignore the signal.
+    private void interruptAt(String moment) throws IOException, InterruptedException {
+        Path out = Files.createTempFile(outputs, "lab", ".out");
+        Path err = Files.createTempFile(outputs, "lab", ".err");
+        ProcessBuilder builder = new ProcessBuilder(
+                        "setsid",
+                        "env",
+                        "--default-signal=INT",
+                        place.launcher().toString(),
+                        "lab",
+                        "--cidr",
+                        place.cidr())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile());
+        builder.environment().putAll(environment());
+        Process lab = builder.start();
+        Eventually.holds(
+                "the line " + moment, () -> read(out), said -> said.lines().anyMatch(line -> line.startsWith(moment)));
+        // This process leads the group that setsid created.
+        Commands.run("kill", "-INT", "--", "-" + lab.pid()).must();
+
+        assertThat(lab.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(lab.exitValue()).as(moment).isEqualTo(130);
+        assertThat(read(err).strip())
+                .as(moment)
+                .endsWith("Interrupted: panal lab continues from here, panal lab rm removes the lab.");
+    }
+}

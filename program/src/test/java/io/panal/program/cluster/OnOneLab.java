@@ -1,0 +1,79 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A lab of its own for the tests of one class, each of which builds on those before it.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class OnOneLab {
+    static final Duration TIMEOUT = Duration.ofMinutes(12);
+
+    final Place place = Place.make();
+
+    @TempDir
+    Path outputs;
+
+    @AfterAll
+    void clear() {
+        lab("rm");
+        place.close();
+    }
+
+    /// There is no process, mount, address, firewall rule or file of the lab.
+    void leavesNothing() throws IOException {
+        String storage = place.storage().toString();
+        try (Stream<ProcessHandle> processes = ProcessHandle.allProcesses()) {
+            assertThat(processes.filter(process -> commandLine(process).contains(storage)))
+                    .as("processes")
+                    .isEmpty();
+        }
+        assertThat(read(Path.of("/proc/self/mountinfo"))).doesNotContain(storage);
+        assertThat(Commands.run("ip", "-o", "addr").must()).doesNotContain(place.network());
+        assertThat(Commands.run("nft", "list", "ruleset").must()).doesNotContain(place.network());
+        assertThat(Path.of(storage + "-lab")).doesNotExist();
+        assertThat(place.storage()).doesNotExist();
+    }
+
+    private static String commandLine(ProcessHandle process) {
+        try {
+            return Files.readString(
+                    Path.of("/proc", Long.toString(process.pid()), "cmdline"), StandardCharsets.ISO_8859_1);
+        } catch (IOException ended) {
+            return "";
+        }
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    Ran lab(String... words) {
+        List<String> line = new ArrayList<>(List.of(place.launcher().toString(), "lab"));
+        line.addAll(List.of(words));
+        return Commands.run(environment(), line, TIMEOUT);
+    }
+
+    Map<String, String> environment() {
+        return Map.of("MACHINE_STORAGE_PATH", place.storage().toString());
+    }
+}

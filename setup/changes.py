@@ -1,0 +1,43 @@
+"""What git says about the newest work in the tree. Outside a repository, nothing has changed."""
+import pathlib
+import re
+import subprocess
+
+TREE = pathlib.Path(__file__).resolve().parent.parent
+# A fresh clone does not know which commits were pushed together.
+RECENT_SECONDS = 4 * 3600
+
+
+def git(*words):
+    """Under sudo, the tree belongs to another user."""
+    try:
+        done = subprocess.run(["git", "-c", f"safe.directory={TREE}", "-c", "core.quotePath=false", "--no-optional-locks", *words],
+                              cwd=TREE, capture_output=True, text=True, errors="replace")
+    except FileNotFoundError:
+        return ""
+    return "" if done.returncode else done.stdout
+
+
+def newest_files():
+    """Lists of paths, the newest first: the uncommitted ones, then those of each new commit.
+
+    A commit is new if the upstream branch lacks it. Without such commits, it is new if it is at most four hours older than the last.
+    """
+    uncommitted = git("diff", "--name-only", "--no-renames", "HEAD") + git("ls-files", "--others", "--exclude-standard")
+    log = ["log", "--name-only", "--no-renames", "--first-parent", "-m", "--format=%x00"]
+    last = int(git("log", "-1", "--format=%ct") or RECENT_SECONDS)
+    commits = git(*log, "@{upstream}..") or git(*log, f"--max-age={last - RECENT_SECONDS}")
+    return [list(filter(None, files.splitlines())) for files in (uncommitted + commits).split("\0")]
+
+
+def place(path):
+    """The path as ARCHITECTURE.md names packages: core/src/main/java/io/panal/core/route/Route.java is in core/route."""
+    return re.sub(r"/src/main/\w+/io/panal/\w+", "", path)
+
+
+def rotated(names):
+    """Another name comes first with each commit. A shallow clone cannot count commits, so it takes the last one's id."""
+    is_shallow = git("rev-parse", "--is-shallow-repository").strip() == "true"
+    turn = int(git("rev-parse", "HEAD"), 16) if is_shallow else int(git("rev-list", "--count", "HEAD") or 0)
+    first = turn % max(len(names), 1)
+    return names[first:] + names[:first]
