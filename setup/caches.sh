@@ -43,14 +43,21 @@ daemon_cache() {
         io.panal.program.Main
 }
 
-# The commands learn while the daemons do. Only the second cache of each pair needs the first.
-make_caches() {
-    true >"$dist/cache.log"
-    { command_cache cli.aot ''; command_cache machine.jsa cli.aot machine; } &
-    commands=$!
+daemon_caches() {
     if [ "$(id -u)" -eq 0 ] && command -v unshare >/dev/null 2>&1; then
         daemon_cache daemon.aot '' worker
         daemon_cache manager.jsa daemon.aot manager
     fi
-    wait "$commands"
+}
+
+# The daemons take longest, and mostly one core. Meanwhile the commands learn, and then the main class $meanwhile runs, if one is set.
+# Unlike a job in the background, both sides of a pipe get Ctrl-C.
+make_caches() {
+    true >"$dist/cache.log"
+    daemon_caches | {
+        command_cache cli.aot ''
+        command_cache machine.jsa cli.aot machine
+        # shellcheck disable=SC2086
+        [ -z "$meanwhile" ] || (umask 022 && "$java_home/bin/java" $cli_flags -cp "$(daemon_path)" "$meanwhile") >>"$dist/cache.log" 2>&1 || :
+    }
 }

@@ -38,7 +38,8 @@ CHECK, CHECK_SKIPPED = "check", 77
 TIMEOUT_SECONDS = 30 * 60
 SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
-    -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages
+    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$ClassName
     -Djunit.platform.discovery.issue.severity.critical=WARNING
     """.split()
@@ -201,7 +202,7 @@ class Process:
             return ["setup/check", *job.classes]
         target = TREE / job.module / "target"
         path = f"{target}/test-classes:{target}/classes:" + (TREE / "tidy/target/class-path").read_text().strip()
-        return ["nice", "-n", "8" if job.is_filler else "0", os.environ["JAVA_HOME"] + "/bin/java", *JAVA_OPTIONS, *properties, "-cp", path,
+        return ["nice", "-n", "12" if job.is_filler else "0", os.environ["JAVA_HOME"] + "/bin/java", *JAVA_OPTIONS, *properties, "-cp", path,
                 "org.junit.platform.console.ConsoleLauncher", "execute", "--disable-banner", "--disable-ansi-colors", "--details=testfeed",
                 f"--reports-dir={self.reports}", *(f"--select-class={name}" for name in job.classes),
                 *([f"--include-methodname=.*#{re.escape(job.method)}"] if job.method else [])]

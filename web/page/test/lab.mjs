@@ -1,4 +1,4 @@
-// The dashboard of the lab's swarm, after the challenge. LabIT runs this, and checks the change in the swarm.
+// The dashboard of the lab's swarm, with a stack. InterruptedLabIT runs this, and checks the change in the swarm.
 import { test } from 'node:test';
 import { handsOn, openBrowser } from './browser.mjs';
 

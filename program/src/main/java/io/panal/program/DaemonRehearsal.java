@@ -82,8 +82,9 @@ public final class DaemonRehearsal {
             manager.play("service", "rm", "one");
             worker.play("ps");
             worker.play("swarm", "leave");
-            // It learns nothing, and an orderly end takes two seconds.
-            manager.kill();
+            worker.stop();
+            manager.play("swarm", "leave", "--force");
+            manager.stop();
         }
     }
 

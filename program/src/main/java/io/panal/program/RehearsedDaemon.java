@@ -30,6 +30,7 @@ final class RehearsedDaemon implements AutoCloseable {
 
     private final Path place;
     private final Process process;
+    private boolean isStopping;
 
     private RehearsedDaemon(Path place, Process process) {
         this.place = place;
@@ -65,8 +66,12 @@ final class RehearsedDaemon implements AutoCloseable {
         return place.resolve("run").resolve("docker.sock");
     }
 
-    void kill() {
-        process.destroyForcibly();
+    /// Begins its end, in which it writes its cache. [#close] waits for that.
+    void stop() {
+        if (!isStopping) {
+            isStopping = true;
+            process.destroy();
+        }
     }
 
     long pid() {
@@ -101,7 +106,7 @@ final class RehearsedDaemon implements AutoCloseable {
     /// The daemon would restart containerd, so end the daemon first.
     @Override
     public void close() throws IOException {
-        process.destroy();
+        stop();
         try {
             if (!process.waitFor(END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();

@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,17 +46,20 @@ class ArrowsTest {
         List<String> allowed = new ArrayList<>(known == null ? List.of() : Arrays.asList(known.split(" ")));
         allowed.add(module);
         boolean isGenerated = Code.GENERATED.contains(module);
-        String[] others = Stream.concat(Code.MODULES.stream(), Code.GENERATED.stream())
+        List<String> others = Stream.concat(Code.MODULES.stream(), Code.GENERATED.stream())
                 .filter(other -> !allowed.contains(other))
-                .map(other -> "io.panal." + other + "..")
-                .toArray(String[]::new);
+                .map(other -> "io.panal." + other + ".")
+                .toList();
+        // ArchUnit's patterns of packages would cost a regular expression for each dependency and module.
 
         noClasses()
                 .that()
                 .resideInAPackage("io.panal." + module + "..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(others)
+                .dependOnClassesThat(DescribedPredicate.describe(
+                        "are in " + others,
+                        (JavaClass used) -> others.stream()
+                                .anyMatch(used.getBaseComponentType().getName()::startsWith)))
                 .check(isGenerated ? Code.read(List.of(module), "classes") : Code.MAIN);
     }
 

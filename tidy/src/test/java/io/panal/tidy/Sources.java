@@ -3,6 +3,7 @@ package io.panal.tidy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +14,8 @@ final class Sources {
     static final Path ROOT = root();
 
     private static final List<String> NOT_OURS = List.of("target", ".git", "node_modules", "generated", "examples");
+    private static final List<Path> FILES =
+            below(ROOT).filter(Files::isRegularFile).sorted().toList();
 
     private Sources() {}
 
@@ -30,24 +33,22 @@ final class Sources {
 
     /// Files whose names end so, generated and fetched ones apart, in the order of their paths.
     static List<Path> ending(String end) {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(path -> path.getFileName().toString().endsWith(end))
-                    .filter(Sources::isOurs)
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList();
+        return FILES.stream()
+                .filter(path -> path.getFileName().toString().endsWith(end))
+                .toList();
+    }
+
+    /// Does not enter the directories in which other tests create and delete files meanwhile.
+    private static Stream<Path> below(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries
+                    .filter(path -> !NOT_OURS.contains(path.getFileName().toString()))
+                    .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? below(path) : Stream.of(path))
+                    .toList()
+                    .stream();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
-    }
-
-    private static boolean isOurs(Path path) {
-        for (Path part : ROOT.relativize(path)) {
-            if (NOT_OURS.contains(part.toString())) {
-                return false;
-            }
-        }
-        return true;
     }
 
     static List<String> lines(Path path) {

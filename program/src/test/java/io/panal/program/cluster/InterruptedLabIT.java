@@ -10,8 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// A lab that fails, is interrupted, and is switched off.
+/// A lab that fails, is interrupted, and is switched off; then its dashboard.
 class InterruptedLabIT extends OnOneLab {
+    private static final String FIRST = "docker-swarm-manager-1";
+
     /// Beginnings of output lines: while machines are created, nodes join and tasks start.
     private static final List<String> MOMENTS =
             List.of("  $ panal machine create", "4. Join the managers", "7. Scale it");
@@ -52,6 +54,22 @@ class InterruptedLabIT extends OnOneLab {
 
     @Test
     @Order(4)
+    void theDashboardShowsTheStackInABrowserAndChangesIt() throws Exception {
+        Path file = Files.writeString(outputs.resolve("compose.yaml"), """
+                services:
+                  frontend: {image: nginx, deploy: {replicas: 2, labels: {io.panal.https: "greetings.test:80"}}}
+                """);
+        place.docker(FIRST, "stack", "deploy", "-c", file.toString(), "challenge")
+                .must();
+        awaitReplicas(FIRST, "challenge_frontend", "2/2");
+        try (var dashboard = PageServer.start(outputs.resolve("dashboard.log"), place.byNetwork(FIRST), "dashboard")) {
+            dashboard.run("lab.mjs").must();
+        }
+        awaitReplicas(FIRST, "challenge_frontend", "3/3");
+    }
+
+    @Test
+    @Order(5)
     void aRemovedLabLeavesNothing() throws IOException {
         assertThat(lab("rm").must()).contains("6 machines removed");
         leavesNothing();

@@ -80,16 +80,6 @@ class LabIT extends OnOneLab {
 
     @Test
     @Order(5)
-    void theDashboardShowsTheStackInABrowserAndChangesIt() throws Exception {
-        awaitReplicas(FIRST, "challenge_frontend", "2/2");
-        try (var dashboard = PageServer.start(outputs.resolve("dashboard.log"), place.byNetwork(FIRST), "dashboard")) {
-            dashboard.run("lab.mjs").must();
-        }
-        awaitReplicas(FIRST, "challenge_frontend", "3/3");
-    }
-
-    @Test
-    @Order(6)
     void aRemovedLabLeavesNothing() throws IOException {
         assertThat(lab("rm").must()).contains("6 machines removed");
         leavesNothing();
@@ -102,16 +92,6 @@ class LabIT extends OnOneLab {
     private String nodes(String manager) {
         return place.panal(manager, "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
                 .must();
-    }
-
-    private void awaitReplicas(String manager, String service, String wanted) {
-        place.panal(manager, "service", "inspect", service).must();
-        Eventually.is(
-                service,
-                wanted,
-                () -> place.panal(manager, "service", "ls", "-f", "name=" + service, "--format", "{{.Replicas}}")
-                        .out()
-                        .strip());
     }
 
     /// The request passes the machine's proxy, a frontend, a backend and the database.

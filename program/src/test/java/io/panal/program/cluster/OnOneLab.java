@@ -76,4 +76,14 @@ abstract class OnOneLab {
     Map<String, String> environment() {
         return Map.of("MACHINE_STORAGE_PATH", place.storage().toString());
     }
+
+    void awaitReplicas(String manager, String service, String wanted) {
+        place.panal(manager, "service", "inspect", service).must();
+        Eventually.is(
+                service,
+                wanted,
+                () -> place.panal(manager, "service", "ls", "-f", "name=" + service, "--format", "{{.Replicas}}")
+                        .out()
+                        .strip());
+    }
 }

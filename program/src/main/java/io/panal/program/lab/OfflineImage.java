@@ -1,0 +1,50 @@
+package io.panal.program.lab;
+
+import io.panal.images.client.Access;
+import io.panal.images.client.RegistryClient;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RegistryException;
+import io.panal.images.debian.DebianImages;
+import io.panal.images.reference.Reference;
+import io.panal.kernel.crypto.OpenSsl;
+import java.io.IOException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Makes the lab's nginx ahead of its time, if the public registry does not answer.
+///
+/// The launcher runs this on the core that the class caches leave idle. After a failure, the lab's own step tries
+/// again and says why.
+public final class OfflineImage {
+    private static final int ANSWER_SECONDS = 5;
+
+    private OfflineImage() {}
+
+    public static void main(String[] words) throws IOException, InterruptedException {
+        boolean _ = OpenSsl.use();
+        if (isOffline()) {
+            var _ = DebianImages.nginx(LabSite.CACHE, System.out::println);
+        }
+    }
+
+    private static boolean isOffline() throws InterruptedException {
+        var question = new FutureTask<>(() -> {
+            try (RegistryClient client = new RegistryClient("panal-lab")) {
+                return client.repository(Reference.parse("nginx"), RegistryCredentials.anonymous(), Access.PULL)
+                        .resolve("latest");
+            }
+        });
+        Thread.ofVirtual().start(question);
+        try {
+            var _ = question.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return false;
+        } catch (ExecutionException failed) {
+            return failed.getCause() instanceof RegistryException refusal
+                    && refusal.kind() == RegistryException.Kind.UNREACHABLE;
+        } catch (TimeoutException _) {
+            return true;
+        }
+    }
+}
