@@ -2,12 +2,11 @@ package io.panal.images.transfer;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /// Runs some blocking jobs at once. The first failure stops the others and is reported.
 public final class Parallel {
@@ -21,16 +20,16 @@ public final class Parallel {
         ExecutorService threads = Executors.newFixedThreadPool(
                 atOnce, Thread.ofVirtual().name("layer-", 0).factory());
         try (threads) {
-            List<Future<?>> all = new ArrayList<>();
+            var ended = new ExecutorCompletionService<Job>(threads);
             for (Job job : jobs) {
-                all.add(threads.submit(() -> {
+                var _ = ended.submit(() -> {
                     job.run();
-                    return null;
-                }));
+                    return job;
+                });
             }
             try {
-                for (Future<?> one : all) {
-                    one.get();
+                for (int left = jobs.size(); left > 0; left--) {
+                    var _ = ended.take().get();
                 }
             } catch (ExecutionException failure) {
                 threads.shutdownNow();

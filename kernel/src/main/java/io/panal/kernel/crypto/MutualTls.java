@@ -24,7 +24,8 @@ public record MutualTls(Side side, CertifiedKey own, X509TrustManager trust) {
     }
 
     /// @param socket offers its streams, `shutdownOutput`, `close`, and the options for timeout, delay and linger.
-    ///     Its input also ends if the connection is cut, so the protocol above must know where a message ends
+    ///     Its input also ends if the connection is cut, so the protocol above must know where a message ends.
+    ///     As with plain TCP, closing it before the peer has answered may lose the last bytes written
     /// @param peer the trusted certificate whose key the other side has
     public record Connection(Socket socket, X509Certificate peer) {}
 

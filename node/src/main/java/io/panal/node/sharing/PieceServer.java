@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 /// Serves pieces of this node's images to other nodes, and volumes that move to them.
 final class PieceServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PieceServer.class.getName());
-    /// The most that a connection holds during its handshake; a transfer holds three times as much.
-    private static final int HANDSHAKE_BYTES = 64 << 10;
+    /// The most that a connection holds in a transfer, or in a handshake: OpenSSL accepts a first message of 128 kB.
+    private static final int CONNECTION_BYTES = 192 << 10;
 
     private static final int CHUNK = 64 << 10;
     private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(3);
@@ -48,7 +48,7 @@ final class PieceServer implements AutoCloseable {
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
     /// By node and not by address, because containers have their node's address.
-    private final Budget nodes = new Budget(2 * Budget.memoryBytes() / (3 * HANDSHAKE_BYTES));
+    private final Budget nodes = new Budget(2 * Budget.memoryBytes() / CONNECTION_BYTES);
     private final Acceptor acceptor;
 
     private PieceServer(
@@ -61,7 +61,7 @@ final class PieceServer implements AutoCloseable {
         this.registry = registry;
         this.volumes = volumes;
         this.identity = identity;
-        var strangers = new Budget(Budget.memoryBytes() / HANDSHAKE_BYTES);
+        var strangers = new Budget(Budget.memoryBytes() / CONNECTION_BYTES);
         this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
     }
 
