@@ -51,7 +51,7 @@ daemon_caches() {
 }
 
 # The daemons take longest, and mostly one core. Meanwhile the commands learn, and then the main class $meanwhile runs, if one is set.
-# Unlike a job in the background, both sides of a pipe get Ctrl-C.
+# Unlike a job in the background, a pipe leaves nothing running after Ctrl-C.
 make_caches() {
     true >"$dist/cache.log"
     daemon_caches | {

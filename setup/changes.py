@@ -1,5 +1,6 @@
 """What git says about the newest work in the tree. Outside a repository, nothing has changed."""
 import pathlib
+import random
 import re
 import subprocess
 
@@ -21,18 +22,24 @@ def git(*words):
 def newest_files():
     """Lists of paths, the newest first: the uncommitted ones, then those of each new commit.
 
-    A commit is new if the upstream branch lacks it. Without such commits, it is new if it is at most four hours older than the last.
+    A commit is new if the origin's main branch lacks it. Without such commits, it is new if it is at most four hours older than the last.
     """
     uncommitted = git("diff", "--name-only", "--no-renames", "HEAD") + git("ls-files", "--others", "--exclude-standard")
-    log = ["log", "--name-only", "--no-renames", "--first-parent", "-m", "--format=%x00"]
+    # The oldest commit of a shallow clone seems to add every file.
+    log = ["log", "--min-parents=1", "--name-only", "--no-renames", "--first-parent", "-m", "--format=%x00"]
     last = int(git("log", "-1", "--format=%ct") or RECENT_SECONDS)
-    commits = git(*log, "@{upstream}..") or git(*log, f"--max-age={last - RECENT_SECONDS}")
+    commits = git(*log, "origin/HEAD..") or git(*log, f"--max-age={last - RECENT_SECONDS}")
     return [list(filter(None, files.splitlines())) for files in (uncommitted + commits).split("\0")]
 
 
 def place(path):
     """The path as ARCHITECTURE.md names packages: core/src/main/java/io/panal/core/route/Route.java is in core/route."""
     return re.sub(r"/src/main/\w+/io/panal/\w+", "", path)
+
+
+def shuffled(items):
+    """In an order that the last commit decides."""
+    return random.Random(git("rev-parse", "HEAD")).sample(items, len(items))
 
 
 def rotated(names):

@@ -107,7 +107,7 @@ panal_install() {
     made=
     if [ ! -e "$policy" ]; then
         # Left behind, it would keep every later package from starting its service.
-        trap 'rm -f "$policy"; exit 130' INT TERM HUP
+        trap 'rm -f "$policy" /tmp/panal-apt.$$; exit 130' INT TERM HUP
         printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" && made=yes
     fi
     panal_say "installing Debian packages: $*"

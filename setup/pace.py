@@ -4,7 +4,9 @@ import functools
 import os
 import pathlib
 import random
+import re
 import statistics
+import sys
 import time
 import zlib
 
@@ -33,7 +35,7 @@ def probe():
 def current():
     """PANAL_TEST_PACE replaces the measurement."""
     if given := os.environ.get("PANAL_TEST_PACE"):
-        return float(given)
+        return float(given) if re.fullmatch(r"\d+(\.\d+)?", given) else sys.exit(f"PANAL_TEST_PACE must be a number, not {given!r}")
     try:
         return probe() * float(CORRECTION.read_text())
     except (OSError, ValueError):

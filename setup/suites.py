@@ -31,6 +31,8 @@ PURE = ["core", "seeds"]
 BUDGET_MINUTES = 50
 # A suite starts only if it may take this much longer than expected.
 MARGIN = 1.15
+# Of the time for further suites, several touched ones leave this part to those whose turn it is.
+TURN_SHARE = 0.25
 # At a pace of 1: compiling the program, making its class caches, compiling the tests, and installing one package.
 PROGRAM_SECONDS, CACHES_SECONDS, TESTS_SECONDS, PACKAGE_SECONDS = 40, 27, 25, 2
 # In place of a module: the job is one of setup/check, which ends with this status if it cannot run here.
@@ -158,29 +160,70 @@ def touched_suites(suites, jobs):
     return list(dict.fromkeys(name for paths in changes.newest_files() for name in names if any(touches(path, name) for path in paths)))
 
 
-def rounds(suites, whole, jobs, seconds_left):
-    """Yields each title with the jobs that run together: ./test's own and the named tests, the touched suites, the others.
+def is_certain(job, options, whole):
+    """./test's own suites, and whatever the user has named, run whatever the budget says."""
+    return job.suite in USUAL or job.suite in options.words or job.suite not in whole
+
+
+def rounds(options, suites, whole, jobs, seconds_left):
+    """Yields each title with the jobs that run together: the certain ones, the touched suites, the others.
 
     It chooses a round only when the one before has ended, and takes the suites that fit then.
     """
-    if first := [job for job in jobs if job.suite in USUAL or job.suite not in whole]:
+    def fit(some):
+        return pace.nominal(some) * pace.current() * MARGIN <= seconds_left() - kept
+
+    if first := [job for job in jobs if options.minutes is None or is_certain(job, options, whole)]:
         yield "First", first
-    waiting = changes.rotated([name for name in whole if name not in USUAL])
-    for title, names in ("Touched by the newest changes", touched_suites(suites, jobs)), ("In turn", list(waiting)):
+    waiting = [job for job in jobs if job not in first]
+    if not waiting:
+        return
+    in_turn = changes.rotated(list(dict.fromkeys(job.suite for job in waiting)))
+    touched = touched_suites(suites, waiting)
+    # Otherwise the suites that nearly every change touches would take all of a slow host's time.
+    share = seconds_left() * TURN_SHARE * (len(touched) > 1 and not set(in_turn) <= set(touched))
+    for title, names, kept in ("Touched by the newest changes", touched, share), ("In turn", in_turn, 0):
         while True:
             chosen = []
-            for name in filter(waiting.__contains__, names):
-                more = chosen + [job for job in jobs if job.suite == name]
-                if pace.nominal(more) * pace.current() * MARGIN <= seconds_left():
-                    chosen = more
-                    waiting.remove(name)
+            for name in names:
+                suite = [job for job in waiting if job.suite == name]
+                if fit(chosen + suite):
+                    chosen += suite
+                elif not chosen:
+                    # On a slow host a long suite never fits, so it runs in parts whenever it comes first.
+                    for job in changes.shuffled(suite):
+                        chosen += [job] * fit(chosen + [job])
             if not chosen:
                 break
+            waiting = [job for job in waiting if job not in chosen]
             yield title, chosen
 
 
-def announce(title, jobs):
-    return f"{title}: {', '.join(dict.fromkeys(job.suite for job in jobs))} ({minutes(pace.nominal(jobs) * pace.current())})"
+def foreseen(options, suites, whole, jobs):
+    """The rounds if each takes its estimate."""
+    found = []
+    for each in rounds(options, suites, whole, jobs, lambda: options.minutes * 60 - sum(pace.nominal(some) for _, some in found) * pace.current()):
+        found.append(each)
+    return found
+
+
+def words_for(some, whole, jobs):
+    """What ./test takes to run these jobs: a suite's name if it is whole, or else its classes."""
+    parts = {job.suite for job in jobs if job not in some or job.suite not in whole}
+    return " ".join(dict.fromkeys(name for job in some for name in (map(simple, job.classes) if job.suite in parts else [job.suite])))
+
+
+def announce(title, some, whole, jobs):
+    return f"{title}: {words_for(some, whole, jobs)} ({minutes(pace.nominal(some) * pace.current())})"
+
+
+def lack_of_time(ran, suites, whole, jobs):
+    """The lines about the jobs that have not run."""
+    late = [job for job in jobs if job not in ran]
+    touched = touched_suites(suites, jobs) if late else []
+    for remark, some in ("", [job for job in late if job.suite not in touched]), (", although touched", [job for job in late if job.suite in touched]):
+        if some:
+            yield f"Left out for lack of time{remark}: ./test {words_for(some, whole, jobs)}"
 
 
 def end_with_parent():
@@ -307,7 +350,7 @@ def try_again(job, results, logs, properties):
 
 
 def summary(results, suites, whole, late):
-    """The closing lines. results: by suite; late: the jobs that the budget had no time for."""
+    """The closing lines. results: by suite; late: the lines about what the budget had no time for."""
     yield f"\n{'suite':<10}{'passed':>7}{'failed':>8}{'skipped':>9}  subject"
     for name in filter(results.get, suites):
         passed, failed, skipped = counts(results[name])
@@ -321,14 +364,8 @@ def summary(results, suites, whole, late):
     for outcome, label in ("failed", "FAILED"), ("flaky", "FLAKE, passed only at its second try"):
         for result in having(outcome, every):
             yield f"{label}: {result.name} ({result.log.relative_to(TREE)})"
-    if late:
-        yield lack_of_time(late, results)
+    yield from late
     yield "%d passed, %d failed, %d skipped" % counts(every)
-
-
-def lack_of_time(late, begun):
-    names = [name for job in late for name in (map(simple, job.classes) if job.suite in begun else [job.suite])]
-    return f"Left out for lack of time: ./test {' '.join(dict.fromkeys(names))}"
 
 
 def counts(results):
@@ -351,10 +388,20 @@ def is_installed(need):
     return os.path.exists(sign) if sign.startswith("/") else shutil.which(sign, path=os.environ["PATH"] + ":/usr/sbin:/sbin")
 
 
+def missing(suites, jobs, common=()):
+    return [need for need in dict.fromkeys([*common, *(need for job in jobs for need in suites[job.suite].needs)]) if not is_installed(need)]
+
+
+def install(needs):
+    if needs and os.geteuid() == 0 and subprocess.run(["sh", "-c", '. setup/host.sh && panal_needs "$@"', "sh", *needs], cwd=TREE).returncode:
+        sys.exit(1)
+
+
 def plan(options, suites, whole, jobs):
     level = "nothing" if all(job.suite in PURE for job in jobs) else "program" if any(job.module == "program" for job in jobs) else "root"
-    needs = [*(os.environ.get("PANAL_NEEDS", "").split() if level != "nothing" else []), *(need for job in jobs for need in suites[job.suite].needs)]
-    needs = [need for need in dict.fromkeys(needs) if not is_installed(need)]
+    # Under a budget, each later round installs its own packages.
+    certain = [job for job in jobs if options.minutes is None or is_certain(job, options, whole)]
+    needs = missing(suites, certain, os.environ.get("PANAL_NEEDS", "").split() * (level != "nothing"))
     steps = {"target/compiled-program": PROGRAM_SECONDS, "tidy/target/class-path": TESTS_SECONDS, "program/target/panal": CACHES_SECONDS * (level == "program")}
     before = len(needs) * PACKAGE_SECONDS + sum(seconds for made, seconds in steps.items() if not (TREE / made).exists())
     if options.minutes is None:
@@ -366,16 +413,9 @@ def plan(options, suites, whole, jobs):
 
 
 def show_choice(options, suites, whole, jobs):
-    chosen = []
-
-    def seconds_left():
-        return options.minutes * 60 - sum(map(pace.nominal, chosen)) * pace.current()
-
-    for title, some in [("At once", jobs)] if options.minutes is None else rounds(suites, whole, jobs, seconds_left):
-        print(announce(title, some))
-        chosen.append(some)
-    if late := [job for job in jobs if job not in sum(chosen, [])]:
-        print(lack_of_time(late, []))
+    chosen = foreseen(options, suites, whole, jobs)
+    print(*(announce(title, some, whole, jobs) for title, some in chosen),
+          *lack_of_time([job for _, some in chosen for job in some], suites, whole, jobs), sep="\n")
 
 
 def test(options, suites, whole, jobs):
@@ -390,13 +430,13 @@ def test(options, suites, whole, jobs):
         return end - time.monotonic() - sum(pace.nominal([job]) for job, results in ended if is_repeated(job, results)) * pace.current()
 
     def may_start(job):
-        return job.suite in USUAL or job.suite not in whole or pace.nominal([job]) * pace.current() <= seconds_left()
+        return options.minutes is None or is_certain(job, options, whole) or pace.nominal([job]) * pace.current() <= seconds_left()
 
     print(f"The logs are in {logs.relative_to(TREE)}.")
-    pace.probe()
-    for title, some in [("", jobs)] if options.minutes is None else rounds(suites, whole, jobs, seconds_left):
-        if title:
-            print(announce(title, some))
+    for title, some in rounds(options, suites, whole, jobs, seconds_left):
+        if options.minutes is not None:
+            print(announce(title, some, whole, jobs))
+            install(missing(suites, some))
         began, before = time.monotonic(), len(ended)
         for process, results in run(some, logs, options.properties, may_start):
             ended.append((process.job, results))
@@ -404,7 +444,7 @@ def test(options, suites, whole, jobs):
             pace.learn([job for job, _ in ended[before:]], time.monotonic() - began)
     for job, results in ended:
         by_suite[job.suite] += try_again(job, results, logs, options.properties) if is_repeated(job, results) else results
-    print(*summary(by_suite, suites, whole, [job for job in jobs if job not in [each for each, _ in ended]]), sep="\n")
+    print(*summary(by_suite, suites, whole, lack_of_time([job for job, _ in ended], suites, whole, jobs)), sep="\n")
     return 1 if having("failed", sum(by_suite.values(), [])) else 0
 
 

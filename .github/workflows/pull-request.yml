@@ -20,5 +20,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: sudo apt-get update && sudo apt-get install -y shellcheck pyflakes3
       - run: ./test core
       - run: ./test seeds

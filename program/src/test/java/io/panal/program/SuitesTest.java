@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,10 +26,10 @@ class SuitesTest {
             slow slow
                 needs absent-command:slow-package sh:dash
                 covers sample/slow
-                100 sample SlowTest
+                1000 sample SlowTest
             other as slow
                 covers sample/other
-                100 sample OtherTest
+                1000 sample OtherTest
             """;
 
     private static final String SAMPLE = """
@@ -53,6 +54,7 @@ class SuitesTest {
         for (String script : List.of("setup/suites.py", "setup/changes.py", "setup/pace.py")) {
             write(script, Files.readString(Path.of("..", script)));
         }
+        write("setup/host.sh", "panal_needs() { echo installs \"$@\"; }");
         write("setup/suites.txt", SUITES);
         String junit = Stream.of(System.getProperty("java.class.path").split(":"))
                 .filter(entry -> entry.matches(".*/(junit|open-?test|apiguardian)[^/]*"))
@@ -89,22 +91,24 @@ class SuitesTest {
     void theStatusAndTheClosingLinesSayWhatHappened(String ci, String word, int status, String said) throws Exception {
         Files.deleteIfExists(tree.resolve("sample/tried"));
 
-        assertThat(shell("CI=%s python3 setup/suites.py '%s'".formatted(ci, word), status))
+        assertThat(shell("PANAL_TEST_PACE=1 CI=%s python3 setup/suites.py '%s'".formatted(ci, word), status))
                 .containsPattern("(?s)" + said);
     }
 
-    /// Either slow suite needs 74 seconds with its margin, and both together 84.
+    /// Either slow suite needs 12.3 minutes with its margin, and both together 14.1.
     @ParameterizedTest(name = "at a pace of {0}, ./test {1}: {2}")
     @CsvSource(delimiter = '|', textBlock = """
             1  | changed             | First: modules.*3 passed, 0 failed
             50 | changed             | Left out for lack of time: ./test slow other.1 passed, 0 failed
-            1  | rest --minutes 1    | Left out for lack of time: ./test slow other.0 passed, 0 failed
-            1  | rest --minutes 1.35 | 2 passed, 0 failed
+            1  | rest --minutes 12   | Left out for lack of time: ./test slow other.0 passed, 0 failed
+            1  | rest --minutes 14   | installs absent-command:slow-package.*2 passed, 0 failed
             1  | changed --spent 2990 | Left out for lack of time: ./test slow other.1 passed, 0 failed
+            50 | changed slow        | Left out for lack of time: ./test other.2 passed, 0 failed
+            1  | --plan changed      | \\nroot$
             50 | all                 | 3 passed, 0 failed
             1  | --plan modules      | \\nroot$
-            1  | --plan slow         | about 2 minutes on this host.*root absent-command:slow-package$
-            10 | --plan slow         | about 2. minutes on this host
+            1  | --plan slow         | about 1. minutes on this host.*root absent-command:slow-package$
+            10 | --plan slow         | about 1.. minutes on this host
             """)
     void theHostsPaceDecidesWhatIsAnnouncedAndWhatFits(int pace, String words, String said) throws Exception {
         assertThat(shell("PANAL_TEST_PACE=%d python3 setup/suites.py %s".formatted(pace, words), 0))
@@ -114,7 +118,7 @@ class SuitesTest {
     @Test
     void touchedSuitesComeFirstAndTheOthersTakeTurns() throws Exception {
         String commit = "git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a --allow-empty; ";
-        String choice = "PANAL_TEST_PACE=1 python3 setup/suites.py rest --minutes 1.3 --dry-run";
+        String choice = "PANAL_TEST_PACE=1 python3 setup/suites.py rest --minutes 13 --dry-run";
         shell("git init -q; export GIT_COMMITTER_DATE=2020-01-01T00:00:00; " + commit, 0);
 
         assertThat(shell(commit + choice, 0)).startsWith("In turn: slow (").endsWith("./test other\n");
@@ -123,7 +127,13 @@ class SuitesTest {
         assertThat(shell(choice, 0)).startsWith("Touched by the newest changes: slow (");
         assertThat(shell(commit + commit + choice, 0)).startsWith("Touched by the newest changes: slow (");
         assertThat(shell("echo >>sample/src/test/java/sample/OtherTest.java; " + commit + choice, 0))
-                .startsWith("Touched by the newest changes: other (");
+                .startsWith("Touched by the newest changes: other (")
+                .contains("although touched: ./test slow");
+    }
+
+    @AfterEach
+    void forgetCommits() throws Exception {
+        shell("rm -rf .git", 0);
     }
 
     private static String shell(String line, int status) throws IOException, InterruptedException {
