@@ -3,6 +3,7 @@
 # dockerds, all on this host: DOCKER=DIR bench/images.sh, where DIR/bin has the programs of Docker, containerd and its shim.
 # Both sides begin with a flushed disk, and end when a container runs on each of six nodes, in its host's network. Docker's push before
 # that, and the flush after it, which Panal's time includes, are shown apart. PANAL_PROGRAM=DIR measures another build.
+# CONTAINERD=DIR/bin gives Panal's machines Docker's containerd in place of this host's.
 # Also times a task's log on another node.
 # A swarm of its own, taken away at the end. Needs root, a built tree, python3, busybox (static), and docker-registry for the second part.
 set -euo pipefail
@@ -148,6 +149,13 @@ docker_round() {
 }
 
 "$panal" machine create --cidr "$CIDR" bench-1 "${others[@]}" >/dev/null
+if [ -n "${CONTAINERD:-}" ]; then
+    for machine in bench-1 "${others[@]}"; do
+        tar -c -h -C "$CONTAINERD" containerd containerd-shim-runc-v2 | "$panal" machine ssh "$machine" tar -x -C /usr/local/bin
+    done
+    "$panal" machine restart bench-1 "${others[@]}" >/dev/null
+fi
+"$panal" machine ssh bench-2 containerd --version
 address=$("$panal" machine ip bench-1)
 on bench-1 swarm init --advertise-addr "$address" >/dev/null
 token=$(on bench-1 swarm join-token -q worker)
