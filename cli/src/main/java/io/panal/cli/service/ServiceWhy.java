@@ -44,9 +44,16 @@ final class ServiceWhy implements Subcommand.Action {
                 .toString());
         Set<String> active = ProgressState.activeNodes(engine);
         ProgressState standing = ProgressState.of(service, tasks, active);
+        long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
         session.out()
                 .println("%d of %d tasks of %s run."
-                        .formatted(standing.running(), standing.wanted(), service.text("Spec.Name")));
+                        .formatted(standing.running() - finished, standing.wanted(), service.text("Spec.Name")));
+        if (finished > 0) {
+            session.out()
+                    .println(
+                            "%d ended with status 0, so the restart policy starts no other; `docker service update --force %s` does."
+                                    .formatted(finished, service.text("Spec.Name")));
+        }
         List<String> reasons = new Reasons(engine, session.now()).of(service, standing);
         reasons.forEach(session.out()::println);
         volumes(engine, service.text("Spec.Name"), String.join("\n", reasons)).forEach(session.out()::println);

@@ -61,6 +61,16 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         return new ProgressState(Math.min(running, wanted), wanted, lacking, running >= wanted ? "" : failure);
     }
 
+    /// How many of [#running] have in fact completed, and get no successor; 0 for a job.
+    public static long finished(JsonObject service, List<JsonObject> tasks) {
+        boolean isGlobal = service.has("Spec.Mode.Global");
+        return isGlobal || service.has("Spec.Mode.Replicated")
+                ? places(tasks, isGlobal).values().stream()
+                        .filter(ProgressState::isFinished)
+                        .count()
+                : 0;
+    }
+
     /// Ids of nodes that are not down. Whether tasks on other nodes run is unknown.
     public static Set<String> activeNodes(EngineClient engine) throws IOException {
         var active = new HashSet<String>();

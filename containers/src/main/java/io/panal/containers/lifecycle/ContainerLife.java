@@ -237,7 +237,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             delay = Duration.ZERO;
         }
         var exited = new Exited(
-                running.startedAt(), end.at(), end.code(), end.outOfMemory(), record.stopAsked(), Optional.empty());
+                running.startedAt(),
+                end.at(),
+                end.code(),
+                end.outOfMemory(),
+                record.stopAsked(),
+                Optional.empty(),
+                end.isUnseen() || has(EndWithHost.class));
         leaveRunning(exited, now);
         effects.add(new LifeEffect.Tell(new ContainerEvent.Exited(id, end.code(), end.at(), end.outOfMemory())));
         tellStopped(end.at());
@@ -465,7 +471,8 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             return;
         }
         int code = CommandExit.NOT_STARTED;
-        var exited = new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(UNFINISHED));
+        var exited =
+                new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(UNFINISHED), false);
         leaveRunning(record.ranBefore() ? exited : new Created(code, UNFINISHED), now);
         cleanUp(true);
     }

@@ -211,7 +211,8 @@ final class ContainerTasks {
                 throw refused;
             }
             // The host was switched off, or the shim was killed.
-            return new LifeEvent.FoundEnded(end(container, Lifecycle.UNSEEN, Instant.now()));
+            return new LifeEvent.FoundEnded(
+                    end(container, Lifecycle.UNSEEN, Instant.now()).unseen());
         }
         return switch (task.getStatus()) {
             case RUNNING -> new LifeEvent.FoundRunning(task.getPid(), false, Instant.now());

@@ -30,7 +30,16 @@ sealed interface LifeEvent {
     record Due() implements LifeEvent {}
 
     /// How a process has ended.
-    record End(int code, Instant at, boolean outOfMemory) {}
+    record End(int code, Instant at, boolean outOfMemory, boolean isUnseen) {
+        End(int code, Instant at, boolean outOfMemory) {
+            this(code, at, outOfMemory, false);
+        }
+
+        /// Nobody has seen the process end, so the code is not its own.
+        End unseen() {
+            return new End(code, at, outOfMemory, true);
+        }
+    }
 
     /// The result of a [LifeEffect.Action].
     sealed interface Result extends LifeEvent {}

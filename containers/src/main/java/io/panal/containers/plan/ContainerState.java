@@ -31,22 +31,29 @@ public sealed interface ContainerState {
     /// @param outOfMemory whether the kernel killed a process in the container because memory ran out
     /// @param asked whether a user has stopped or killed the container
     /// @param error why the last restart failed, if one did
+    /// @param withHost whether the host has ended it, by a shutdown or a loss of power
     record Exited(
-            Instant startedAt, Instant finishedAt, int code, boolean outOfMemory, boolean asked, Optional<String> error)
+            Instant startedAt,
+            Instant finishedAt,
+            int code,
+            boolean outOfMemory,
+            boolean asked,
+            Optional<String> error,
+            boolean withHost)
             implements ContainerState {
         /// The state after a failed restart.
         public Exited startedInVain(int why, String words) {
-            return new Exited(startedAt, finishedAt, why, false, asked, Optional.of(words));
+            return new Exited(startedAt, finishedAt, why, false, asked, Optional.of(words), false);
         }
 
         /// The state after a user has stopped a container that waited for its restart.
         public Exited toStay() {
-            return new Exited(startedAt, finishedAt, code, outOfMemory, true, error);
+            return new Exited(startedAt, finishedAt, code, outOfMemory, true, error, withHost);
         }
 
         /// The state after a new daemon has decided to start the container, even if a user had stopped it.
         public Exited toReturn() {
-            return new Exited(startedAt, finishedAt, code, outOfMemory, false, error);
+            return new Exited(startedAt, finishedAt, code, outOfMemory, false, error, withHost);
         }
     }
 

@@ -103,7 +103,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private void adopt(List<AgentEvent.FoundTask> found, Instant now) {
         for (AgentEvent.FoundTask each : found) {
             LocalTask task = LocalTask.found(each);
-            if (task.phase() == LocalTask.Phase.ENDED) {
+            if (each.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
+                task = task.told(now, TaskState.SHUTDOWN, "its host went down", "", each.exitCode());
+            } else if (task.phase() == LocalTask.Phase.ENDED) {
                 task = ended(
                         task, each.exitCode(), each.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
             }

@@ -95,7 +95,9 @@ public sealed interface AgentEvent {
             UNHEALTHY,
             EXITED,
             /// It has ended after the kernel killed one of its processes.
-            OUT_OF_MEMORY
+            OUT_OF_MEMORY,
+            /// A shutdown or a loss of power has ended it, so its exit code says nothing about its work.
+            ENDED_WITH_HOST
         }
     }
 }

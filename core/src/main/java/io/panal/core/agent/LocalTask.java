@@ -56,7 +56,7 @@ record LocalTask(
             case WARMING -> Phase.WARMING;
             case RUNNING -> Phase.RUNNING;
             case UNHEALTHY -> Phase.UNHEALTHY;
-            case EXITED, OUT_OF_MEMORY -> Phase.ENDED;
+            case EXITED, OUT_OF_MEMORY, ENDED_WITH_HOST -> Phase.ENDED;
         };
         return new LocalTask(
                 Optional.empty(), phase, found.containerId(), found.pid(), found.ports(), "", Optional.empty(), "");

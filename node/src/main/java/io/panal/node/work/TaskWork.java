@@ -181,13 +181,18 @@ public final class TaskWork implements AutoCloseable {
                 new AgentEvent.FoundTask(
                         task,
                         container.id(),
-                        exited.outOfMemory()
-                                ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY
-                                : AgentEvent.FoundTask.Condition.EXITED,
+condition(exited),
                         0,
                         exited.code(),
                         ports);
         };
+    }
+
+    private static AgentEvent.FoundTask.Condition condition(ContainerState.Exited exited) {
+        if (exited.withHost()) {
+            return AgentEvent.FoundTask.Condition.ENDED_WITH_HOST;
+        }
+        return exited.outOfMemory() ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY : AgentEvent.FoundTask.Condition.EXITED;
     }
 
     private static AgentEvent.FoundTask.Condition condition(Container running) {

@@ -133,9 +133,11 @@ final class Restarts {
         return Collections.max(List.of(least, Collections.min(List.of(doubled, LONGEST_BACKOFF))));
     }
 
-    /// Whether the task ended by itself, and did not just lose its node.
+    /// Whether the task ended by itself, and neither lost its node nor went down with its host.
     private static boolean hasFailed(Task task) {
-        return task.isEnded() && task.status().state() != TaskState.ORPHANED;
+        return task.isEnded()
+                && task.status().state() != TaskState.ORPHANED
+                && task.status().state() != TaskState.SHUTDOWN;
     }
 
     private RestartPolicy policyOf(Task task) {
