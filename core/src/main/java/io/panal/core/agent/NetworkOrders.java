@@ -90,7 +90,7 @@ public record NetworkOrders(
     /// @param sealing the keys of an encrypted network; the node must encrypt all of its packets with them
     /// @param peers addresses on other nodes, in alphabetical order
     /// @param services in the order of their ids
-    /// @param named containers of all nodes that belong to no service
+    /// @param named containers of all nodes that belong to no service, and tasks that are not ready yet
     public record Overlay(
             Id<Network> id,
             String name,

@@ -1,11 +1,11 @@
 package io.panal.core.manager.endpoints;
 
-import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Named;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
+import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.Pages;
 import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The configuration of one network that all its nodes share. A change costs what it changes, not what the network has.
 final class Mesh {
@@ -74,6 +75,10 @@ final class Mesh {
     private Pages<Place> places = Pages.by(place -> place.peer().ip());
     private Pages<Balanced> services = Pages.by(service -> service.id().value());
     private List<Named> named = List.of();
+    /// The names of tasks that have started, and are not ready yet.
+    private final NavigableMap<Id<Task>, Named> starting = new TreeMap<>();
+
+    private boolean hasStartingChanged;
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
 
     private static final class Backends {
@@ -162,7 +167,8 @@ final class Mesh {
         NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
         concerned.forEach(id -> balanced.put(id.value(), balanced(id, view)));
         services = services.with(balanced);
-        named = touched.guests().isEmpty() ? named : named(view);
+        named = touched.guests().isEmpty() && !hasStartingChanged ? named : named(view);
+        hasStartingChanged = false;
         if (places != formerPlaces || services != formerServices || !named.equals(formerNamed)) {
             moved.addAll(nodes.keySet());
         }
@@ -217,11 +223,26 @@ final class Mesh {
     }
 
     private List<Named> named(View view) {
-        return view.guestsIn(network.id()).stream()
+        Stream<Named> guests = view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
                 .map(guest -> new Named(
-                        address(guest.attachment()), guest.attachment().aliases(), lacksIpv6(guest.attachment())))
-                .collect(Collectors.toUnmodifiableList());
+                        address(guest.attachment()), guest.attachment().aliases(), lacksIpv6(guest.attachment())));
+        return Stream.concat(guests, starting.values().stream()).collect(Collectors.toUnmodifiableList());
+    }
+
+    /// A member of Galera or etcd becomes ready only after the others have reached it by its host name. Only the
+    /// service's names wait for readiness, also if the host name is one of them.
+    private void nameStarting(Service service, Task task, View view) {
+        Task.Attachment attachment = attachment(task.networksAttachments()).orElseThrow();
+        List<String> names = new ArrayList<>(others(service, task, view));
+        names.removeIf(name -> name.equalsIgnoreCase(service.spec().name())
+                || attachment.aliases().stream().anyMatch(name::equalsIgnoreCase));
+        names.addFirst(name(service, task));
+        // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
+        if (task.status().hasProcess() || hostname(service, task, view).isPresent()) {
+            starting.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment)));
+            hasStartingChanged = true;
+        }
     }
 
     private boolean lacksIpv6(Task.Attachment attachment) {
@@ -232,6 +253,7 @@ final class Mesh {
     ///
     /// @param concerned receives its service
     private Optional<Member> follow(Id<Task> id, View view, Set<Id<Service>> concerned) {
+        hasStartingChanged |= starting.remove(id) != null;
         Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
             concerned.add(service);
             backends.computeIfPresent(service, (_, known) -> {
@@ -251,6 +273,9 @@ final class Mesh {
         concerned.add(task.serviceId());
         Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
         known.tasks++;
+        if (task.isWanted() && task.status().state() == TaskState.STARTING && !network.spec().ingress()) {
+            view.services().find(task.serviceId()).ifPresent(service -> nameStarting(service, task, view));
+        }
         if (task.isWanted() && task.status().state() == TaskState.RUNNING) {
             view.services()
                     .find(task.serviceId())
