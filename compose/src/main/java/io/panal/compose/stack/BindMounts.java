@@ -52,23 +52,20 @@ final class BindMounts {
     }
 
     private Mount ofEachNode(ProjectPart mount) {
-        String source = source(mount);
-        boolean isMeant = isGlobal() || SystemPaths.contain(source);
-        if (isMeant || !creates(mount)) {
-            return bind(mount, creates(mount));
-        }
-        if (writer(mount).isEmpty()) {
-            // Nothing would ever fill the new directory, so a node without the path rejects the task.
-            return bind(mount, false);
-        }
-        if (constraints().stream().noneMatch(BindMounts::namesOneNode)) {
+        // The short form implies `create_host_path`, but Docker's swarm passes that over. The path may lie on a share
+        // that is not mounted, where a new directory would become an empty database.
+        boolean isWritten = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
+        boolean isFilled = creates(mount) && writer(mount).isPresent();
+        boolean isOnOneNode = constraints().stream().anyMatch(BindMounts::namesOneNode);
+        if (isFilled && !isOnOneNode && !isGlobal() && !SystemPaths.contain(source(mount))) {
             mount.remark(
                     "source",
-                    ("each node has its own %s, and a node without it starts the task with an empty directory: use a"
-                                    + " named volume, or a constraint such as node.hostname==NAME")
-                            .formatted(source));
+                    "each node has its own %s, unless it lies on a share, and a node without it %s: use a named volume, or a constraint such as node.hostname==NAME"
+                            .formatted(
+                                    source(mount),
+                                    isWritten ? "starts the task with an empty directory" : "rejects the task"));
         }
-        return bind(mount, true);
+        return bind(mount, (creates(mount) && isWritten) || (isFilled && isOnOneNode));
     }
 
     /// Why files cannot be copied, and what to do if the service cannot be pinned either.

@@ -64,7 +64,7 @@ final class ServiceTreatments {
             volumes: consistency | not needed | it only affects Docker Desktop on macOS
             volumes: type | honoured | `volume`, `bind` or `tmpfs`
             volumes.bind: propagation recursive | honoured | mount propagation and submounts
-            volumes.bind: create_host_path | honoured | creates a missing directory on the node; not one that no service of the stack can write to, unless the service is global or the path is the system's
+            volumes.bind: create_host_path | honoured | creates a missing directory on the node; the short form does so only if a constraint names the node and a service can write there
             volumes.bind: selinux | ignored | nodes have no SELinux labels
             volumes.volume: labels nocopy subpath | honoured | labels of the volume, whether it starts with the image's files, and a directory in it
             volumes.tmpfs: size mode | honoured | size and permissions

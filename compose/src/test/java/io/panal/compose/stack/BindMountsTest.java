@@ -80,10 +80,10 @@ class BindMountsTest {
             true  | ./data:/c          | deploy: {mode: global} | is global and also runs on             | node.id
             true  | ./data:/c          | deploy: {mode: global, placement: {constraints: [node.role==manager]}} | node.id==m | refused
             true  | /project/conf:/c:ro | ``                    | "Source":"/project/conf"               | CreateMountpoint
-            true  | /srv/data:/c       | ``                     | each node has its own /srv/data        | node.id
+            true  | /srv/data:/c       | ``                     | each node has its own /srv/data        | CreateMountpoint
             true  | /srv/data:/c       | deploy: {placement: {constraints: [node.hostname==w]}} | CreateMountpoint | each node
-            false | /srv/data:/c:ro    | deploy: {mode: global} | CreateMountpoint                       | each node
-            false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{"CreateMountpoint":true} | each node
+            false | /srv/data:/c:ro    | deploy: {mode: global} | /srv/data                              | CreateMountpoint
+            false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{} | each node
             """)
     void isCopiedPinnedOrRefused(boolean isNode, String volume, String more, String said, String notSaid) {
         assertThat(planned(isNode, volume, more)).contains(said).doesNotContain(notSaid);
