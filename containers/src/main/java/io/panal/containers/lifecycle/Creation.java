@@ -1,8 +1,8 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.HostFiles;
@@ -18,6 +18,8 @@ import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.ImageDocuments;
 import io.panal.containers.store.LayerFiles;
 import io.panal.containers.store.StoredImage;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -59,7 +61,8 @@ final class Creation {
         labels.putAll(wanted.labels());
         var plan = wanted.on(wanted.host().watched(health(wanted, image.configuration())))
                 .labelled(labels);
-        var mistake = RuntimeSpecification.mistake(plan);
+        VolumeMounts.requireAnswers(plan);
+        var mistake = onUserPaths(plan, () -> RuntimeSpecification.mistake(plan));
         if (mistake.isPresent()) {
             throw new ContainersException(Reason.INVALID, mistake.get());
         }
@@ -77,7 +80,11 @@ final class Creation {
             var createdAt = records.create(kept, specification);
             var mounts = tasks.prepare(plan.id(), top);
             RootFiles.writable(mounts.getFirst()).coverDevices();
-            VolumeCopy.fill(plan, () -> top.isEmpty() ? List.of() : layers.layers(top), volumes, directory);
+            VolumeCopy.Layers files = () -> top.isEmpty() ? List.of() : layers.layers(top);
+            boolean _ = onUserPaths(plan, () -> {
+                VolumeCopy.fill(plan, files, volumes, directory);
+                return true;
+            });
             CollectorFile.write(directory, plan, image.digest(), createdAt);
             leftovers.unmark(plan.id());
             var container = track(new ContainerRecords.Found(kept, createdAt));
@@ -88,6 +95,11 @@ final class Creation {
             leftovers.delete(plan.id());
             throw failed;
         }
+    }
+
+    /// A mount whose server stops answering would hold one of the few carriers of virtual threads.
+    private static <T> T onUserPaths(ContainerPlan plan, NetworkNamespace.Work<T> work) throws IOException {
+        return plan.mounts().isEmpty() ? work.run() : SingleUseThread.run(work);
     }
 
     private static Optional<HealthPlan> health(ContainerPlan plan, ImageConfiguration image) {

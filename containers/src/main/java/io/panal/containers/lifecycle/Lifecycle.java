@@ -146,6 +146,7 @@ final class Lifecycle {
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
         VolumeMounts.refuseFrozen(container.plan());
+        VolumeMounts.requireAnswers(container.plan());
         Propagation.check(container.plan());
         mountVolumes(container);
         SharedNamespaces.enter(container.plan(), settings, this::pid);

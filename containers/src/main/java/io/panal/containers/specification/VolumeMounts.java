@@ -7,11 +7,14 @@ import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.store.LayerFiles;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,28 @@ public final class VolumeMounts {
                         "volume %s is being moved or replaced: `panal volume ls` on a manager shows where it is"
                                 .formatted(Volumes.nameOf(data)));
             }
+        }
+    }
+
+    /// The host's paths behind a container's mounts that may lie on another host's file system.
+    public static List<Path> userPaths(ContainerPlan plan) throws IOException {
+        List<Path> paths = new ArrayList<>();
+        for (MountPlan mount : plan.mounts()) {
+            if (mount instanceof MountPlan.Bind bind) {
+                paths.add(Path.of(bind.source()));
+            } else if (mount instanceof MountPlan.Volume volume) {
+                Volumes.at(Path.of(volume.source()))
+                        .filter(Volumes.Volume::isElsewhere)
+                        .ifPresent(found -> paths.add(found.boundPath().orElse(found.data())));
+            }
+        }
+        return paths;
+    }
+
+    /// @throws IOException if a file system that the container mounts is silent
+    public static void requireAnswers(ContainerPlan plan) throws IOException {
+        for (Path path : userPaths(plan)) {
+            MountProbes.require(path);
         }
     }
 
@@ -132,6 +157,7 @@ public final class VolumeMounts {
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
     public <T> T during(Container container, NetworkNamespace.Work<T> work) throws IOException {
         refuseFrozen(container.plan());
+        requireAnswers(container.plan());
         var user = new Object();
         List<MountPlan.Volume> volumes = volumes(container.plan());
         if (!container.state().isRunning()
@@ -163,7 +189,10 @@ public final class VolumeMounts {
             Use use = uses.computeIfAbsent(data, _ -> new Use());
             synchronized (use) {
                 if (!HostMounts.isMounted(data)) {
-                    VolumeDevice.of(volume.get()).mount(data);
+                    boolean _ = SingleUseThread.run(() -> {
+                        VolumeDevice.of(volume.get()).mount(data);
+                        return true;
+                    });
                 }
                 use.users.add(user);
             }

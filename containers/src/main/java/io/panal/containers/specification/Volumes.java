@@ -10,6 +10,7 @@ import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -62,9 +63,14 @@ public final class Volumes {
             return !(options.getOrDefault("type", "") + options.getOrDefault("device", "")).isEmpty();
         }
 
+        /// The host's directory that the options bind; empty for any other volume.
+        public Optional<Path> boundPath() {
+            return VolumeUse.boundPath(options).map(Path::of);
+        }
+
         /// The size of the volume's files; zero for a volume with a file system of its own.
         public long bytes() throws IOException {
-            return isElsewhere() ? 0 : FileTrees.sizeBytes(data);
+            return isElsewhere() ? 0 : SingleUseThread.run(() -> FileTrees.sizeBytes(data));
         }
     }
 
@@ -196,8 +202,7 @@ public final class Volumes {
     /// @throws IOException if its description is damaged. It may name another file system, so the volume must not
     ///     be used as a plain directory
     public Optional<Volume> find(String name) throws IOException {
-        Path data = root.resolve(name).resolve(DATA);
-        if (!isName(name) || !Files.isDirectory(data)) {
+        if (!isName(name) || !hasData(root.resolve(name))) {
             return Optional.empty();
         }
         Path about = root.resolve(name).resolve(ABOUT);
@@ -205,7 +210,13 @@ public final class Volumes {
                 name,
                 Files.exists(about)
                         ? read(about)
-                        : new About(Files.getLastModifiedTime(data).toInstant(), Map.of(), Map.of())));
+                        : new About(Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
+    }
+
+    /// Reads only names, because a file system that does not answer may be mounted on the volume's directory.
+    private static boolean hasData(Path folder) {
+        String[] names = folder.toFile().list();
+        return names != null && List.of(names).contains(DATA);
     }
 
     private static About read(Path file) throws IOException {

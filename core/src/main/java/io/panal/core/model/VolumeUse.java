@@ -77,6 +77,13 @@ public record VolumeUse(
                 .toList();
     }
 
+    /// The host's directory that the options of the local driver bind, as with `o: bind`.
+    public static Optional<String> boundPath(Map<String, String> options) {
+        String device = options.getOrDefault("device", "");
+        boolean isBind = options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
+        return isBind && device.matches("/[^\\x00]*") ? Optional.of(device) : Optional.empty();
+    }
+
     /// Whether the text is a valid name for a volume.
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();

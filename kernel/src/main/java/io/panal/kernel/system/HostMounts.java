@@ -140,7 +140,11 @@ public final class HostMounts {
     /// Unmounts everything that is mounted at `target`.
     public static void unmount(Path target) throws IOException {
         while (isMounted(target)) {
-            SystemCalls.unmount(target);
+            // The kernel may wait for the file system's server, which would hold a carrier of virtual threads.
+            boolean _ = SingleUseThread.run(() -> {
+                SystemCalls.unmount(target);
+                return true;
+            });
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.panal.node.health;
 
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
+import io.panal.containers.specification.VolumeMounts;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
@@ -10,12 +12,14 @@ import io.panal.core.model.Condition.Kind;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.PeerProbes;
 import io.panal.node.configuration.DaemonOptions;
 import io.panal.node.swarm.SwarmNode;
 import io.panal.proxy.haproxy.HttpsProxy;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,6 +59,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 () -> disk(
                         options.directories().data(),
                         DiskSpace.of(options.directories().data())));
+        checks.put(Kind.VOLUMES, this::mounts);
         checks.put(Kind.CLOCK, () -> clock(around.get().clockAhead()));
         checks.put(Kind.CERTIFICATES, () -> certificates(node));
         checks.put(
@@ -90,6 +95,24 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 "unless a backup is copying its volume, run on that node: `docker unpause %s`"
                                         .formatted(name))
                         .withSubject("paused " + name));
+    }
+
+    /// Each look asks the paths, and the next one finds those that have not answered.
+    private List<Condition> mounts() throws IOException {
+        for (Container container : containers.list()) {
+            if (container.state().isRunning()) {
+                VolumeMounts.userPaths(container.plan()).stream()
+                        .filter(path -> !path.startsWith(options.directories().run()))
+                        .forEach(MountProbes::ask);
+            }
+        }
+        return MountProbes.silentFor(Duration.ofSeconds(10)).stream()
+                .map(path -> Condition.warning(
+                                Kind.VOLUMES,
+                                "the file system of %s does not answer, so its containers wait".formatted(path),
+                                "bring its server back; `findmnt --nocanonicalize` on that node names it")
+                        .withSubject(path.toString()))
+                .toList();
     }
 
     private List<HostReserve.Tenant> tenants() {

@@ -10,6 +10,8 @@ import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.host.HostConfig;
 import io.panal.core.model.ContainerSpec;
+import io.panal.kernel.system.MountProbes;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,10 +175,11 @@ final class ContainerMounts {
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
 
-    /// Returns the path if it is missing, otherwise the root: creating that has no effect, even if the path is a
-    /// file.
-    private static Path existing(Path path) {
-        return Files.exists(path) ? Path.of("/") : path;
+    private static boolean exists(Path source, boolean creates) throws IOException {
+        if (creates && !Files.exists(source)) {
+            Files.createDirectories(source);
+        }
+        return Files.exists(source);
     }
 
     private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
@@ -233,10 +236,8 @@ final class ContainerMounts {
                     "invalid mount config: must use either propagation mode \"rslave\" or \"rshared\" when mount source is within the daemon root, daemon root: \"%s\", bind mount source: \"%s\", propagation: \"%s\""
                             .formatted(root, mount.source(), options.propagation()));
         }
-        if (options.createMountpoint()) {
-            Files.createDirectories(existing(source));
-        }
-        if (!Files.exists(source)) {
+        MountProbes.require(source);
+        if (!SingleUseThread.run(() -> exists(source, options.createMountpoint()))) {
             throw ContainersException.invalid(
                     "invalid mount config for type \"bind\": bind source path does not exist: " + mount.source());
         }

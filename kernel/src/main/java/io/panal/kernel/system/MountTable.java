@@ -1,0 +1,56 @@
+package io.panal.kernel.system;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// This process's mounts at one moment, from `mountinfo` in proc(5). Reading it asks no file system.
+public record MountTable(List<Mount> mounts) {
+    private static final Path FILE = Path.of("/proc/self/mountinfo");
+
+    public MountTable {
+        mounts = List.copyOf(mounts);
+    }
+
+    /// @param type of the file system, such as `ext4` or `fuse.rclone`
+    /// @param isShared whether new mounts there also appear elsewhere
+    /// @param isFed whether new mounts elsewhere also appear there
+    public record Mount(Path place, String type, boolean isShared, boolean isFed) {
+        /// Reads a line such as `36 35 98:0 /root /place options [shared:1] [master:2] - type source options`.
+        static Mount parse(String line) {
+            String[] fields = line.split(" ", -1);
+            List<String> marks = Stream.of(fields)
+                    .skip(6)
+                    .takeWhile(field -> !field.equals("-"))
+                    .toList();
+            return new Mount(
+                    Path.of(fields[4]
+                            .replace("\\040", " ")
+                            .replace("\\011", "\t")
+                            .replace("\\012", "\n")
+                            .replace("\\134", "\\")),
+                    fields[7 + marks.size()],
+                    marks.stream().anyMatch(mark -> mark.startsWith("shared:")),
+                    marks.stream().anyMatch(mark -> mark.startsWith("master:")));
+        }
+    }
+
+    public static MountTable read() throws IOException {
+        String text = new String(Files.readAllBytes(FILE), StandardCharsets.UTF_8);
+        return new MountTable(Stream.of(text.split("\n")).map(Mount::parse).toList());
+    }
+
+    /// The mount on which a path lies. The last mount at a place hides the earlier ones.
+    ///
+    /// @param path absolute, and without links
+    public Optional<Mount> under(Path path) {
+        return mounts.stream()
+                .filter(mount -> path.startsWith(mount.place()))
+                .reduce((one, other) ->
+                        one.place().getNameCount() > other.place().getNameCount() ? one : other);
+    }
+}
