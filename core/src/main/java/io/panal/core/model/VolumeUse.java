@@ -77,6 +77,14 @@ public record VolumeUse(
                 .toList();
     }
 
+    /// Empty for a mount without any.
+    public static Map<String, String> driverOptions(ContainerSpec.Mount mount) {
+        return mount.volumeOptions()
+                .flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig)
+                .map(ContainerSpec.Mount.LogDriverLike::options)
+                .orElse(Map.of());
+    }
+
     /// The host's directory that the options of the local driver bind, as with `o: bind`.
     public static Optional<String> boundPath(Map<String, String> options) {
         String device = options.getOrDefault("device", "");

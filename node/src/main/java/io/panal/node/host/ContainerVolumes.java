@@ -3,6 +3,7 @@ package io.panal.node.host;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
+import io.panal.containers.specification.KnownMounts;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Stacks;
 import io.panal.core.model.ContainerSpec;
@@ -71,6 +72,13 @@ public final class ContainerVolumes {
 
     Path dataRoot() {
         return volumes.dataRoot();
+    }
+
+    /// @throws IOException if a task would find its files missing, or wait for them for ever
+    public void requireMounted(List<ContainerSpec.Mount> mounts) throws IOException {
+        for (ContainerSpec.Mount mount : mounts) {
+            new KnownMounts(dataRoot().resolve("mount-points")).admit(mount);
+        }
     }
 
     /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:

@@ -277,6 +277,8 @@ condition(exited),
                     mounted.requireOwn(mount);
                 }
             }
+            // Before it takes its turn, so that a silent mount delays no other task.
+            mounted.requireMounted(TaskRequests.of(order, here.node(), here.description().get()).hostConfig().files().mounts());
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);
