@@ -43,9 +43,11 @@ public final class Resolver implements Closeable {
     private static final int LARGEST_BYTES = 65_535;
     /// The most that a connection or a forwarded query holds, beside the query itself.
     private static final int CLIENT_BYTES = LARGEST_BYTES + (8 << 10);
+
+    private static final int DATAGRAM_CLIENT_BYTES = UpstreamServers.DATAGRAM_BYTES + (8 << 10);
     /// Limits for one task, so that it cannot use up the process's threads and open files, which all tasks
     /// share.
-    private static final int MOST_FORWARDED_PER_TASK = 128;
+    private static final int MOST_FORWARDED_PER_TASK = 1024;
     private static final int STREAMS_PER_TASK = 64;
     private static final int DATAGRAMS_IN_TURN = 64;
     private static final int STREAM_TIMEOUT_MILLIS = 10_000;
@@ -347,7 +349,8 @@ public final class Resolver implements Closeable {
             return query.failure();
         }
         // The query is held as bytes and as a name.
-        long bytes = CLIENT_BYTES + 2L * query.asReceived().remaining();
+        long bytes = (datagram ? DATAGRAM_CLIENT_BYTES : CLIENT_BYTES)
+                + 2L * query.asReceived().remaining();
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
             return answerLate(client, query, datagram);
         } finally {

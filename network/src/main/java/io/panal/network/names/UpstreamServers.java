@@ -30,7 +30,11 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
     private static final int PORT = 53;
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final Duration AVOIDED = Duration.ofSeconds(10);
-    private static final int LARGEST_BYTES = 65_535;
+    /// The largest answer by UDP that RFC 6891, 6.2.5 suggests. A longer one is cut, and the client asks by TCP.
+    static final int DATAGRAM_BYTES = 4096;
+
+    private static final int FLAGS_OFFSET = 2;
+    private static final byte TRUNCATED = 0x02;
 
     /// @param address IPv4 or IPv6
     /// @param from the namespace from which it is asked
@@ -89,8 +93,11 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
             channel.connect(to);
             channel.write(query.asReceived());
             channel.socket().setSoTimeout(TIMEOUT_MILLIS);
-            DatagramPacket answer = new DatagramPacket(new byte[LARGEST_BYTES], LARGEST_BYTES);
+            DatagramPacket answer = new DatagramPacket(new byte[DATAGRAM_BYTES + 1], DATAGRAM_BYTES + 1);
             channel.socket().receive(answer);
+            if (answer.getLength() > DATAGRAM_BYTES) {
+                answer.getData()[FLAGS_OFFSET] |= TRUNCATED;
+            }
             return query.checked(ByteBuffer.wrap(answer.getData(), 0, answer.getLength()));
         }
     }
