@@ -292,6 +292,13 @@ public final class Exchange {
         return departing(DefaultHttpContent::new);
     }
 
+    /// As [#stream], but each write is one chunk, for clients that take a chunk for a message.
+    public OutputStream streamMessages(int status, String contentType) throws IOException {
+        OutputStream plain = stream(status, contentType);
+        boolean hasChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0) && !method().equals("HEAD");
+        return hasChunks ? new ChunkedOutput(departing(ChunkedOutput.Encoded::new)) : plain;
+    }
+
     /// Upgrades the connection to a raw stream, like dockerd: answers `101 UPGRADED` if the client asked for it,
     /// otherwise `200`.
     ///

@@ -2,6 +2,7 @@ package io.panal.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.CombinedChannelDuplexHandler;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -95,6 +96,15 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         private HttpMethod answered = HttpMethod.GET;
 
         private Encoder() {}
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws Exception {
+            if (message instanceof ChunkedOutput.Encoded chunks) {
+                var _ = context.write(chunks.content(), promise);
+            } else {
+                super.write(context, message, promise);
+            }
+        }
 
         @Override
         protected boolean isContentAlwaysEmpty(HttpResponse answer) {

@@ -97,7 +97,7 @@ public final class ServiceLogCalls {
         refuseTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
-        try (OutputStream out = call.exchange().stream(200, media)) {
+        try (OutputStream out = call.exchange().streamMessages(200, media)) {
             follow(new LogFrames(out, terminal), options, wanted);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

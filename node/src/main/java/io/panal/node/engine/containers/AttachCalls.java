@@ -133,8 +133,9 @@ public final class AttachCalls {
         }
         boolean terminal = container.plan().process().terminal();
         var attributes = container.plan().host().log().attributes().orElse(Map.of());
-        try (OutputStream out = call.exchange().stream(
-                200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
+        try (OutputStream out = call.exchange()
+                .streamMessages(
+                        200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);
             frames.report(() -> containers.logs(container.id(), options.query(), frames.lines(options, attributes)));
         }

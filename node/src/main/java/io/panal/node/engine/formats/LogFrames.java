@@ -21,6 +21,9 @@ public final class LogFrames {
     public static final String RAW = "application/vnd.docker.raw-stream";
 
     private static final int OF_DAEMON = 3;
+    private static final int HEADER_BYTES = 8;
+    /// Logs divide lines at 16 KiB; the rest is for the time and the attributes. Longer pieces are not copied.
+    private static final int LONGEST_LINE_BYTES = 20 << 10;
 
     private final OutputStream out;
     private final boolean raw;
@@ -79,21 +82,21 @@ public final class LogFrames {
         write(kind, bytes);
     }
 
+    /// A log's frame is one write, and so one chunk, as from dockerd: rsyslog's `imdocker` reads one of each chunk.
     private void write(int kind, byte[] bytes) throws IOException {
-        if (!raw) {
-            int length = bytes.length;
-            out.write(new byte[] {
-                (byte) kind,
-                0,
-                0,
-                0,
-                (byte) (length >>> 24),
-                (byte) (length >>> 16),
-                (byte) (length >>> 8),
-                (byte) length
-            });
+        if (raw) {
+            out.write(bytes);
+            return;
         }
-        out.write(bytes);
+        int joined = bytes.length <= LONGEST_LINE_BYTES ? bytes.length : 0;
+        out.write(ByteBuffer.allocate(HEADER_BYTES + joined)
+                .putInt(kind << 24)
+                .putInt(bytes.length)
+                .put(bytes, 0, joined)
+                .array());
+        if (joined < bytes.length) {
+            out.write(bytes);
+        }
     }
 
     /// Writes the lines of a log, and sends them whenever it pauses.
