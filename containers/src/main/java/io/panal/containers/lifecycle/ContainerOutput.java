@@ -59,6 +59,11 @@ final class ContainerOutput {
     private StreamPump.Sink sink(LogStream stream) {
         return new StreamPump.Sink() {
             @Override
+            public boolean outlivesDaemon() {
+                return true;
+            }
+
+            @Override
             public boolean take(byte[] bytes, int length) throws IOException {
                 boolean more = true;
                 for (var tap : taps) {

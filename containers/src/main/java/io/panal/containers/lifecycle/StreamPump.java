@@ -5,6 +5,7 @@ import io.panal.kernel.system.Epoll;
 import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NamedPipes;
+import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Pace;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -12,6 +13,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
@@ -37,6 +39,14 @@ final class StreamPump implements AutoCloseable {
 
     private static final int BULK_PIPE_BYTES = PIECES_AT_A_TIME * PIECE_BYTES;
 
+    /// A log that gets so much in so short a time would fill the usual pipe while the daemon restarts.
+    private static final int BUSY_BYTES = 8 << 10;
+
+    private static final Duration BUSY_PERIOD = Duration.ofSeconds(5);
+    /// Root in a container shares 64 MiB of pipes with this process, and gets tiny ones beyond that
+    /// (`fs.pipe-user-pages-soft` in pipe(7)). So not every log can have the largest pipe.
+    private static final int MOST_LARGEST_PIPES = 24;
+
     /// Receives bytes on the pump's thread, so it must not wait.
     interface Sink {
         /// @param bytes only valid during the call
@@ -45,6 +55,11 @@ final class StreamPump implements AutoCloseable {
 
         /// Called when all writers have closed the pipe and all bytes were received.
         void end();
+
+        /// Whether the next daemon goes on reading this pipe.
+        default boolean outlivesDaemon() {
+            return false;
+        }
     }
 
     /// A pipe that the pump reads.
@@ -55,6 +70,9 @@ final class StreamPump implements AutoCloseable {
         private final CountDownLatch ended = new CountDownLatch(1);
         private boolean paused;
         private boolean isEnlarged;
+        private boolean isLargest;
+        private long recentBytes;
+        private Deadline periodEnd = Deadline.after(BUSY_PERIOD);
 
         private Source(int descriptor, Path path, Sink sink) {
             this.descriptor = descriptor;
@@ -116,6 +134,7 @@ final class StreamPump implements AutoCloseable {
     private boolean isFilling;
 
     private boolean isBehind;
+    private int largestPipes;
 
     StreamPump() throws KernelException {
         thread = LastingThreads.platform("container-output").start(this::run);
@@ -232,6 +251,7 @@ final class StreamPump implements AutoCloseable {
             end(source);
             return false;
         }
+        enlargeIfBusy(source, count);
         if (count >= BULK_BYTES) {
             source.isEnlarged = source.isEnlarged || NamedPipes.enlarge(source.descriptor, BULK_PIPE_BYTES);
             isFilling |= source.isEnlarged;
@@ -246,10 +266,27 @@ final class StreamPump implements AutoCloseable {
         return true;
     }
 
+    private void enlargeIfBusy(Source source, int count) {
+        if (source.isLargest || largestPipes >= MOST_LARGEST_PIPES || !source.sink.outlivesDaemon()) {
+            return;
+        }
+        if (source.periodEnd.isOver()) {
+            source.periodEnd = Deadline.after(BUSY_PERIOD);
+            source.recentBytes = 0;
+        }
+        source.recentBytes += count;
+        if (source.recentBytes >= BUSY_BYTES && NamedPipes.enlarge(source.descriptor, PIECES_OF_A_PIPE * PIECE_BYTES)) {
+            source.isLargest = true;
+            source.isEnlarged = true;
+            largestPipes++;
+        }
+    }
+
     private void end(Source source) throws KernelException {
         if (sources.remove(source.descriptor, source)) {
             epoll.remove(source.descriptor);
             NamedPipes.close(source.descriptor);
+            largestPipes -= source.isLargest ? 1 : 0;
             source.sink.end();
             source.ended.countDown();
         }
