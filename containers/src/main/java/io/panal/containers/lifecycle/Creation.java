@@ -1,11 +1,12 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.HostFiles;
+import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.Capabilities;
 import io.panal.containers.specification.HostFeatures;
 import io.panal.containers.specification.InitProgram;
@@ -83,6 +84,10 @@ final class Creation {
             VolumeCopy.Layers files = () -> top.isEmpty() ? List.of() : layers.layers(top);
             boolean _ = onUserPaths(plan, () -> {
                 VolumeCopy.fill(plan, files, volumes, directory);
+                for (MountPlan.Volume part :
+                        VolumeCopy.partsFor(image.configuration().volumes(), plan)) {
+                    VolumeCopy.createPart(part, files, volumes, directory);
+                }
                 return true;
             });
             CollectorFile.write(directory, plan, image.digest(), createdAt);

@@ -17,6 +17,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +103,45 @@ final class VolumeCopy {
                     () ->
                             "the image's FIFOs, sockets and device nodes were not copied into a new volume; create them in the container volume=%s count=%d"
                                     .formatted(data, copying.skipped));
+        }
+    }
+
+    /// The parts of a task's named volumes that take the place of its image's `VOLUME`s.
+    static List<MountPlan.Volume> partsFor(Collection<String> imageVolumes, ContainerPlan plan) {
+        List<MountPlan.Volume> parts = new ArrayList<>();
+        for (String target : plan.origin().owner().isOfService() ? imageVolumes : List.<String>of()) {
+            Path place = place(target);
+            Optional<MountPlan> above = plan.mounts().stream()
+                    .filter(mount -> place.startsWith(place(mount.target())))
+                    .max(Comparator.comparingInt(mount -> place(mount.target()).getNameCount()));
+            if (above.isPresent()
+                    && above.get() instanceof MountPlan.Volume volume
+                    && !place.equals(place(volume.target()))) {
+                Path part =
+                        Path.of(volume.part()).resolve(place(volume.target()).relativize(place));
+                parts.add(new MountPlan.Volume(
+                        volume.source(), place.toString(), false, volume.copy(), Optional.of(part.toString()), false));
+            }
+        }
+        return parts;
+    }
+
+    private static Path place(String target) {
+        return ROOT.resolve(target.replace('\0', '_')).normalize();
+    }
+
+    /// Creates a missing part with the image's files, as Docker's anonymous volume would have them.
+    static void createPart(MountPlan.Volume part, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
+        var data = Path.of(part.source());
+        var inside = ROOT.resolve(part.part());
+        var use = new Object();
+        mounts.take(data, use);
+        try {
+            if (PrivateRoot.after(() -> {}, data, () -> inside.toFile().mkdirs()) && part.copy()) {
+                fill(part, layers.directories(), mounts, scratch);
+            }
+        } finally {
+            mounts.release(data, use);
         }
     }
 
