@@ -119,13 +119,13 @@ final class MachineBridge {
                 for hex in $(nft list tables ip | sed -n 's/^table ip panal_\\([0-9a-f]\\{8\\}\\)$/\\1/p'); do
                     ip link show dev panal-$hex >/dev/null 2>&1 || nft delete table ip panal_$hex
                 done
-                [ "$(nft list table ip TABLE 2>/dev/null | grep -o 'saddr [^ ]*')" = "saddr NETWORK" ] || nft -f - <<RULES
+                [ "$(nft list table ip TABLE 2>/dev/null | grep 'oifname.*masquerade' | grep -o 'saddr [^ ]*')" = "saddr NETWORK" ] || nft -f - <<RULES
                 table ip TABLE
                 delete table ip TABLE
                 table ip TABLE {
                     chain postrouting {
                         type nat hook postrouting priority srcnat; policy accept;
-                        ip saddr NETWORK ip daddr != NETWORK masquerade
+                        ip saddr NETWORK ip daddr != NETWORK oifname != "BRIDGE" masquerade
                     }
                     chain forward {
                         type filter hook forward priority filter; policy accept;
