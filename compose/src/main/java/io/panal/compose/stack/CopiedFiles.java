@@ -20,6 +20,7 @@ final class CopiedFiles {
 
     private static final int HASH_DIGITS = 6;
     private static final int READ_AND_RUN = 05;
+    private static final int OTHERS_WRITE = 022;
 
     private final List<Copy> copies = new ArrayList<>();
 
@@ -53,9 +54,10 @@ final class CopiedFiles {
     private static Entry owned(Entry entry) {
         boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_AND_RUN) != 0
                 || (entry.mode() >> 3 & ~entry.mode() & READ_AND_RUN) != 0;
-        return matters
-                ? entry
-                : new Entry(entry.path(), entry.kind(), entry.mode(), PackedFiles.Owner.ROOT, entry.content());
+        // The copy is read-only, so it does not matter whom the checkout's umask has allowed to write.
+        int mode = entry.mode() & ~OTHERS_WRITE;
+        return new Entry(
+                entry.path(), entry.kind(), mode, matters ? entry.owner() : PackedFiles.Owner.ROOT, entry.content());
     }
 
     /// @param service its full name
