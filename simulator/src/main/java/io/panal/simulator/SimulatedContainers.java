@@ -134,7 +134,7 @@ final class SimulatedContainers {
             case AgentEffect.Start(Id<Task> task, String _) -> work(world.between(10, 60), () -> start(task));
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
-            case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _) -> {
+            case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _, boolean _) -> {
                 toldToStop.add(task);
                 work(world.between(10, 150), () -> stop(task));
             }

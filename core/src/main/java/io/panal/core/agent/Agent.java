@@ -315,7 +315,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     private LocalTask stopped(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
         ContainerSpec container = order.spec().containerSpec().orElseThrow();
-        effects.add(new AgentEffect.Stop(id, task.containerId(), container.stopSignal(), container.grace()));
+        effects.add(new AgentEffect.Stop(id, task.containerId(), container.stopSignal(), container.grace(), order.desired() == TaskState.REMOVE));
         return task.in(stopping);
     }
 

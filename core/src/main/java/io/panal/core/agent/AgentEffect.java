@@ -30,7 +30,13 @@ public sealed interface AgentEffect {
     ///
     /// @param signal empty for the image's stop signal
     /// @param grace time before SIGKILL
-    record Stop(Id<Task> task, String containerId, String signal, Duration grace) implements AgentEffect {}
+    /// @param isSurplus whether no task takes its place, so that nobody waits while it finishes its requests
+    record Stop(Id<Task> task, String containerId, String signal, Duration grace, boolean isSurplus)
+            implements AgentEffect {
+        public Stop(Id<Task> task, String containerId, String signal, Duration grace) {
+            this(task, containerId, signal, grace, false);
+        }
+    }
 
     /// Remove the container and everything else of the task. Answered by `Removed`.
     ///

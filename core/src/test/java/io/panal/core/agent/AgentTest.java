@@ -38,8 +38,12 @@ class AgentTest {
                         case AgentEffect.Prepare(Assignment order) -> "prepare " + order.task();
                         case AgentEffect.Start(Id<Task> id, String container) -> "start " + container;
                         case AgentEffect.Abandon(Id<Task> id, String container) -> "abandon " + container;
-                        case AgentEffect.Stop(Id<Task> id, String container, String signal, Duration grace) ->
-                            "stop " + container + " " + grace.toSeconds();
+                        case AgentEffect.Stop(
+                                Id<Task> id,
+                                String container,
+                                String signal,
+                                Duration grace,
+                                boolean _) -> "stop " + container + " " + grace.toSeconds();
                         case AgentEffect.Remove(Id<Task> id, String container) -> "remove " + container;
                         case AgentEffect.Tell(String session, List<Report> reports) ->
                             "tell " + reports.getFirst().status().state().word() + " "

@@ -132,6 +132,29 @@ public final class TcpSockets implements Closeable {
                 .count();
     }
 
+    /// The addresses from which connections to these local ports are established. An IPv4 client of an IPv6 socket
+    /// has its IPv4 address.
+    public Set<InetAddress> clientsOf(Set<Integer> ports) throws IOException {
+        Set<InetAddress> clients = new HashSet<>();
+        for (int family : List.of(AF_INET, AF_INET6)) {
+            NetlinkMessage question = new NetlinkMessage("list TCP connections", FIND, 0)
+                    .fixed8(family)
+                    .fixed8(TCP)
+                    .fixed16(0)
+                    .fixed32(1 << ESTABLISHED)
+                    .fixed(new byte[SOCKET_BYTES]);
+            for (var reply : netlink.dump(question)) {
+                if (ports.contains(
+                        Short.toUnsignedInt(reply.body().slice(PORT_OFFSET, 2).getShort()))) {
+                    byte[] address = new byte[family == AF_INET ? 4 : ADDRESS_BYTES];
+                    reply.body().get(ADDRESS_OFFSET + ADDRESS_BYTES, address);
+                    clients.add(InetAddress.getByAddress(address));
+                }
+            }
+        }
+        return clients;
+    }
+
     /// The time since the peer's kernel last sent data or an acknowledgement.
     ///
     /// It asks for one socket, because a list takes a millisecond on a host with much memory, even if it is short.

@@ -18,6 +18,7 @@ import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.proxy.haproxy.OpenRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +116,13 @@ final class NetworkWork implements AutoCloseable {
         TaskReadiness readiness = TaskReadiness.of(
                 task, service.get(), namespace, last, exposed, port -> proxy.awaits(service.get(), port));
         return readiness.isAwaited() ? Optional.of(readiness) : Optional.empty();
+    }
+
+    OpenRequests openRequests(Owner.OfTask owner) {
+        return new OpenRequests(
+                owner.service(),
+                new NetworkNamespace(dataplane.namespace(owner.task().value())),
+                () -> last);
     }
 
     /// A network whose name this node does not know is called by its id.

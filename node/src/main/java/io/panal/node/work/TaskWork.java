@@ -234,8 +234,8 @@ condition(exited),
                 threads.execute(failing(task, () -> start(task, container)));
             case AgentEffect.Abandon(Id<Task> task, String container) ->
                 threads.execute(() -> hooks.abandon(container).forEach(each -> kill(task, each)));
-            case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace) ->
-                threads.execute(() -> stop(task, container, signal, grace));
+            case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace, boolean isSurplus) ->
+                threads.execute(() -> stop(task, container, signal, isSurplus ? drain(container, grace) : grace));
             case AgentEffect.Remove(Id<Task> task, String container) -> threads.execute(() -> remove(task, container));
             case AgentEffect.Tell _ -> throw new IllegalStateException("reports go to the leader, not to the host");
         }
@@ -451,6 +451,12 @@ condition(exited),
                 .findFirst()
                 .map(Health.Probe::summary)
                 .orElse("");
+    }
+
+    private Duration drain(String container, Duration grace) {
+        return containers.find(container).flatMap(found -> found.plan().origin().task())
+                .map(owner -> network.openRequests(owner).await(grace))
+                .orElse(grace);
     }
 
     /// The agent learns of the end through the container's event. A container that no longer exists counts as

@@ -1,0 +1,67 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.network.plan.Cidr;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// The requests that the proxies of all nodes still have open at one task of this node, which gets no new ones.
+///
+/// HAProxy closes its idle connections to such a task, so each remaining connection carries a request.
+///
+/// @param namespace the task's
+public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supplier<NetworkOrders> orders) {
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
+    /// Waits for their end, but leaves the task the default grace period for its stop signal.
+    ///
+    /// @return what is left of the grace period
+    public Duration await(Duration grace) {
+        Stopwatch waited = Stopwatch.started();
+        Duration left = grace;
+        while (left.compareTo(ContainerSpec.DEFAULT_GRACE) > 0
+                && !Thread.currentThread().isInterrupted()
+                && exist()) {
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            left = grace.minus(waited.elapsed());
+        }
+        // A negative period would never end.
+        return left.isNegative() && !grace.isNegative() ? ContainerSpec.DEFAULT_GRACE : left;
+    }
+
+    /// Nothing waits if no task remains: whoever stops a service, as before a backup, wants its end.
+    private boolean exist() {
+        List<NetworkOrders.Overlay> ingress = orders.get().overlays().stream()
+                .filter(NetworkOrders.Overlay::ingress)
+                .toList();
+        Set<Integer> ports = ingress.stream()
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(known -> known.id().equals(service) && !known.backends().isEmpty())
+                .flatMap(known -> known.proxyPorts().stream())
+                .collect(Collectors.toSet());
+        if (ports.isEmpty()) {
+            return false;
+        }
+        List<Cidr> proxies = ingress.getFirst().subnets().stream()
+                .map(subnet -> Cidr.of(subnet.subnet()))
+                .toList();
+        try (TcpSockets sockets = TcpSockets.open(namespace)) {
+            return sockets.clientsOf(ports).stream()
+                    .anyMatch(client -> proxies.stream().anyMatch(subnet -> subnet.contains(client)));
+        } catch (IOException _) {
+            // The task has ended, and its namespace is gone.
+            return false;
+        }
+    }
+}
