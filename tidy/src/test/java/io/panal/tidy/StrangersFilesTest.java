@@ -61,6 +61,7 @@ class StrangersFilesTest {
                         "FileArchive.unpack", // creates a new file, and fails if the name exists
                         "StepImages.isEmpty", // the container has ended
                         "VolumeCopy.isEmpty", // the volume's own directory, which no container can replace
+                        "Volumes.hasFiles", // the same
                         "Bundle.readOnly", // lists the host's /proc/sys
                         // The daemon's own files:
                         "StepImages.files",
@@ -68,6 +69,7 @@ class StrangersFilesTest {
                         "Exports.files",
                         "Git.beginning",
                         "Repositories.write",
+                        "Volumes.hasData",
                         "Volumes.list",
                         "Volumes.read");
     }

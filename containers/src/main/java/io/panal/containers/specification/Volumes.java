@@ -14,6 +14,7 @@ import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -210,13 +211,17 @@ public final class Volumes {
                 name,
                 Files.exists(about)
                         ? read(about)
-                        : new About(Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
+                        : new About(
+                                Files.getLastModifiedTime(root.resolve(name)).toInstant(), Map.of(), Map.of())));
     }
 
     /// Reads only names, because a file system that does not answer may be mounted on the volume's directory.
-    private static boolean hasData(Path folder) {
-        String[] names = folder.toFile().list();
-        return names != null && List.of(names).contains(DATA);
+    private static boolean hasData(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+            return entries.anyMatch(entry -> entry.endsWith(DATA));
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     private static About read(Path file) throws IOException {
@@ -321,6 +326,24 @@ public final class Volumes {
     /// Whether a container uses the volume whose files are at `data`.
     public static boolean uses(Container container, String data) {
         return sources(container).anyMatch(data::equals);
+    }
+
+    /// Whether files would be deleted with the container's anonymous volumes.
+    public static boolean hasAnonymousFiles(Container container) {
+        return container.plan().mounts().stream()
+                .anyMatch(mount -> mount instanceof MountPlan.Volume volume
+                        && volume.anonymous()
+                        && hasFiles(Path.of(volume.source())));
+    }
+
+    private static boolean hasFiles(Path data) {
+        try (Stream<Path> files =
+                at(data).filter(Volume::isElsewhere).isPresent() ? Stream.empty() : Files.list(data)) {
+            return files.findAny().isPresent();
+        } catch (IOException _) {
+            // It was removed a moment ago.
+            return false;
+        }
     }
 
     /// Where the files of a container's volumes are.

@@ -1,7 +1,9 @@
 package io.panal.core.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -10,12 +12,21 @@ import java.util.TreeMap;
 ///
 /// @param requests by the service's id: those that are open or waiting at this node's proxy
 /// @param millicores by the service's id: what its tasks on this node use
-public record LoadReport(Map<String, Integer> requests, Map<String, Integer> millicores) {
+/// @param withAnonymousFiles ids of services whose task here has files in an anonymous volume
+public record LoadReport(
+        Map<String, Integer> requests,
+        Map<String, Integer> millicores,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> withAnonymousFiles) {
     public static final LoadReport NONE = new LoadReport(Map.of(), Map.of());
 
     public LoadReport {
         requests = checked(requests);
         millicores = checked(millicores);
+        withAnonymousFiles = List.copyOf(withAnonymousFiles);
+    }
+
+    public LoadReport(Map<String, Integer> requests, Map<String, Integer> millicores) {
+        this(requests, millicores, List.of());
     }
 
     private static Map<String, Integer> checked(Map<String, Integer> loads) {

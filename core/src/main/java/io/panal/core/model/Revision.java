@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +13,7 @@ import java.util.Optional;
 /// @param registryAuth for pulling the image; base 64, as the client sent it; empty if none
 /// @param managerDigest of the image that a manager had under the spec's tag, for nodes that get none from a registry;
 ///     empty if the spec has a digest or the manager had no such image
+/// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once
 public record Revision(
         Id<Revision> id,
         Meta meta,
@@ -20,7 +22,8 @@ public record Revision(
         List<PortConfig> hostPorts,
         Optional<TaskExtensions> extensions,
         String registryAuth,
-        String managerDigest)
+        String managerDigest,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isPrepared)
         implements Stored<Revision> {
     public Revision {
         hostPorts = List.copyOf(hostPorts);
@@ -34,7 +37,7 @@ public record Revision(
             TaskSpec spec,
             List<PortConfig> hostPorts,
             String registryAuth) {
-        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "");
+        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "", false);
     }
 
     /// Whether tasks of this revision also match another spec of the service.
@@ -57,15 +60,19 @@ public record Revision(
     }
 
     public Revision authorised(String credentials) {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest);
+        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared);
     }
 
     public Revision withManagerDigest(String digest) {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest);
+        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared);
+    }
+
+    public Revision prepared() {
+        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true);
     }
 
     @Override
     public Revision stamped(Meta stamp) {
-        return new Revision(id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest);
+        return new Revision(id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, isPrepared);
     }
 }

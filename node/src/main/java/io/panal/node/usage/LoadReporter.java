@@ -7,6 +7,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.LoadReport;
@@ -102,7 +103,10 @@ public final class LoadReporter implements AutoCloseable {
                 }
                 asked.drainPermits();
                 try {
-                    last = new LoadReport(requests.count(wanted.counted()), millicores(wanted.targets()));
+                    last = new LoadReport(
+                            requests.count(wanted.counted()),
+                            millicores(wanted.targets()),
+                            withAnonymousFiles(wanted.counted()));
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.
@@ -112,6 +116,16 @@ public final class LoadReporter implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private List<String> withAnonymousFiles(Set<Id<Service>> counted) {
+        return containers.list().stream()
+                .filter(container -> container.state().isRunning())
+                .flatMap(container -> container.plan().origin().task().map(Owner.OfTask::service).stream()
+                        .filter(service -> counted.contains(service) && Volumes.hasAnonymousFiles(container)))
+                .map(Id::value)
+                .distinct()
+                .toList();
     }
 
     private Map<String, Integer> millicores(Map<Id<Service>, Double> targets) {

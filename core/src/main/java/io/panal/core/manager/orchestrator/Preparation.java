@@ -1,6 +1,9 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.manager.turn.Plan;
 import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.Task;
@@ -36,12 +39,27 @@ public final class Preparation {
                 .map(_ -> REASON);
     }
 
+    private static boolean isDue(Revision revision) {
+        return !revision.isPrepared()
+                && revision.extensions().stream()
+                        .flatMap(settings -> settings.hooks().preStart().stream())
+                        .anyMatch(hook -> !hook.perReplica());
+    }
+
+    /// Notes in the revision that its commands have run, before the tasks that show this are deleted.
+    static void remember(Service service, View view, Plan.Builder plan) {
+        Revision revision = view.revisions().require(service.revision());
+        if (isDue(revision)
+                && plan.hasRoom()
+                && view.tasksFrom(revision.id()).stream()
+                        .anyMatch(task -> task.pace().runningSince().isPresent())) {
+            plan.put(revision.prepared());
+        }
+    }
+
     /// The only task that may start; empty if all may.
     private Optional<Id<Task>> first(Task.Origin run) {
-        boolean isWanted = view.revisions().require(run.revision()).extensions().stream()
-                .flatMap(own -> own.hooks().preStart().stream())
-                .anyMatch(hook -> !hook.perReplica());
-        if (!isWanted) {
+        if (!isDue(view.revisions().require(run.revision()))) {
             return Optional.empty();
         }
         List<Task> all = view.tasksFrom(run.revision()).stream()
@@ -62,7 +80,9 @@ public final class Preparation {
     public Optional<TaskExtensions> of(Task task) {
         return view.revisionOf(task).extensions().map(own -> {
             boolean isAny = own.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
-            return isAny && !isFirst(task) ? new TaskExtensions(ofEach(own.hooks()), own.host()) : own;
+            return isAny && (view.revisionOf(task).isPrepared() || !isFirst(task))
+                    ? new TaskExtensions(ofEach(own.hooks()), own.host())
+                    : own;
         });
     }
 

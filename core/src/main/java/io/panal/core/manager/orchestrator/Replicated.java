@@ -38,6 +38,7 @@ final class Replicated {
                     .anyMatch(use -> use.isOfSlot() || use.isExclusive());
             // Slots with data of their own are removed from the end, so that no load decides whose data stays in use.
             List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : surplus(slots, replicas);
+            Preparation.remember(service, turn.view(), plan);
             surplus.forEach(slot -> close(slot.tasks(), plan));
         }
         return plan.plan();

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 public final class Scaler {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int PERIODS_MISSED = 3;
+    private static final String ANONYMOUS_FILES =
+            "sleep would delete the files of its anonymous volume; mount a named volume or a tmpfs there";
 
     private record Heard(LoadReport report, Instant at) {
         boolean isFresh(View view, Instant now) {
@@ -125,7 +127,10 @@ public final class Scaler {
                     service.id(),
                     _ -> new LoadWindow(service.spec().scalePolicy().orElseThrow(), turn.now()));
             Optional<String> unsettled = unsettled(service, view);
-            unsettled.ifPresent(_ -> window.used(turn.now()));
+            boolean staysAwake = window.policy().maySleep() && hasAnonymousFiles(service, view);
+            if (staysAwake || unsettled.isPresent()) {
+                window.used(turn.now());
+            }
             Optional<String> hold = unsettled.or(() ->
                     window.policy().countsRequests() ? silentProxy : silent(hosts(service, view), view, turn.now()));
             double load = switch (window.policy().measure()) {
@@ -141,7 +146,7 @@ public final class Scaler {
                             .with(
                                     new LoadHistory.Point(
                                             demand.load(), service.spec().replicas()),
-                                    hold.orElse(""),
+                                    hold.orElse(staysAwake && service.spec().replicas() == 1 ? ANONYMOUS_FILES : ""),
                                     turn.shown()));
         }
     }
@@ -161,6 +166,13 @@ public final class Scaler {
             case COMPLETED, ROLLBACK_COMPLETED ->
                 hosts(service, view).findAny().isEmpty() ? Optional.of("no task runs") : Optional.empty();
         };
+    }
+
+    private boolean hasAnonymousFiles(Service service, View view) {
+        return hosts(service, view)
+                .flatMap(node -> Stream.ofNullable(heard.get(node.id())))
+                .anyMatch(last ->
+                        last.report().withAnonymousFiles().contains(service.id().value()));
     }
 
     private static Stream<Node> hosts(Service service, View view) {
