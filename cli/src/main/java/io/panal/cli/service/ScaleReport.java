@@ -20,12 +20,12 @@ final class ScaleReport {
 
     /// @param status an [io.panal.core.health.ScaleStatus]
     static String of(JsonObject status) {
+        String idle = status.isTrue("Stopped")
+                ? "It is stopped, until `service scale` gives it a count above 0.\n"
+                : "It is asleep, and the next request to its route wakes it.\n";
         var text = new StringBuilder(
                 "It scales from %d to %d tasks. ".formatted(status.number("Min"), status.number("Max")));
-        text.append(
-                status.number("Count") == 0
-                        ? "It is asleep, and the next request to its route wakes it.\n"
-                        : "Its load is %s.\n".formatted(status.text("Load")));
+        text.append(status.number("Count") == 0 ? idle : "Its load is %s.\n".formatted(status.text("Load")));
         if (!status.text("History.Hold").isEmpty()) {
             text.append("It does not scale down now: %s.\n".formatted(status.text("History.Hold")));
         }

@@ -65,7 +65,9 @@ final class ServiceScale implements Subcommand.Action {
     private static void scale(Session session, String reference, String count) throws CommandFailure, IOException {
         long replicas = replicas(count);
         JsonObject service = ServiceCommands.service(session.engine(), reference);
-        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
+        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)
+                && replicas > 0
+                && service.number("Spec.Mode.Replicated.Replicas") > 0) {
             throw CommandFailure.because(
                     "it scales by load: change its limits, as in `panal service update --label-add %s=%d %s`"
                             .formatted(ScalePolicy.MIN, replicas, reference));

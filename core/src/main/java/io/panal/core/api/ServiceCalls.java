@@ -137,7 +137,10 @@ final class ServiceCalls {
                                 spec,
                                 rollback.equals("previous"),
                                 ask.request().registryAuth())
-                        .withDeployment(deployment(ask)),
+                        .withDeployment(deployment(ask))
+                        // `service update` always says where the registry's login comes from.
+                        .withScale(ask.query().text("registryAuthFrom").isEmpty()
+                                && ask.request().registryAuth().isEmpty()),
                 done -> updated(joined(warnings, done)));
     }
 

@@ -21,10 +21,11 @@ public record ScaleStatus(
         String load,
         Instant at,
         LoadHistory history,
-        List<Scaling.Step> steps) {
+        List<Scaling.Step> steps,
+        boolean stopped) {
     /// @return empty if the service does not scale by load
     public static Optional<ScaleStatus> of(Service service, LoadHistory measured, Observation seen) {
-        LoadHistory history = service.isAsleep() ? measured.asleepUntil(seen.now()) : measured;
+        LoadHistory history = service.spec().replicas() == 0 ? measured.asleepUntil(seen.now()) : measured;
         List<Scaling.Step> steps = service.scaling().orElse(Scaling.NONE).steps().stream()
                 .map(step -> new Scaling.Step(seen.dated(step.at()), step.count(), step.reason()))
                 .toList();
@@ -38,6 +39,7 @@ public record ScaleStatus(
                         policy.describe(history.load()),
                         seen.now(),
                         history,
-                        steps));
+                        steps,
+                        service.isStopped()));
     }
 }

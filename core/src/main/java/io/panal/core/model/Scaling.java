@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +12,13 @@ import java.util.stream.Stream;
 ///     based on it loses nothing; 0 if a user has made the last change
 /// @param steps the last ones, oldest first
 /// @param overload present while the load needs more than `max`; its count is what was needed at first
-public record Scaling(long baseVersion, List<Step> steps, Optional<Step> overload) {
-    public static final Scaling NONE = new Scaling(0, List.of(), Optional.empty());
+/// @param isStopped whether a user has scaled it to zero; no request wakes it then
+public record Scaling(
+        long baseVersion,
+        List<Step> steps,
+        Optional<Step> overload,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isStopped) {
+    public static final Scaling NONE = new Scaling(0, List.of(), Optional.empty(), false);
     private static final int STEPS_KEPT = 10;
 
     /// @param reason such as `46 open requests, 20 for each task: 3`
@@ -27,14 +33,21 @@ public record Scaling(long baseVersion, List<Step> steps, Optional<Step> overloa
                 baseVersion,
                 Stream.concat(steps.stream().skip(steps.size() < STEPS_KEPT ? 0 : 1), Stream.of(step))
                         .toList(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     public Scaling withOverload(Optional<Step> next) {
-        return new Scaling(baseVersion, steps, next);
+        return new Scaling(baseVersion, steps, next, isStopped);
     }
 
     Scaling withBaseVersion(long version) {
-        return new Scaling(version, steps, overload);
+        return new Scaling(version, steps, overload, isStopped);
+    }
+
+    /// A user has stopped the service with the count 0, or started it with another.
+    Scaling switchedTo(long count, Instant now) {
+        var step = new Step(now, count, count == 0 ? "a user has stopped it: 0" : "a user has started it: " + count);
+        return new Scaling(0, stepped(step).steps, Optional.empty(), count == 0);
     }
 }

@@ -57,7 +57,7 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                next.withScaledCount(spec.replicas()),
+                withPresentCount(next),
                 nextRevision,
                 Optional.of(spec),
                 endpoint,
@@ -73,7 +73,7 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                former.withScaledCount(spec.replicas()),
+                withPresentCount(former),
                 formerRevision,
                 Optional.of(spec),
                 endpoint,
@@ -89,7 +89,7 @@ public record Service(
         return new Service(
                 id,
                 meta,
-                former.withScaledCount(spec.replicas()),
+                withPresentCount(former),
                 formerRevision,
                 Optional.empty(),
                 endpoint,
@@ -98,6 +98,35 @@ public record Service(
                 rebalance,
                 deployment,
                 scalingUnder(former));
+    }
+
+    private ServiceSpec withPresentCount(ServiceSpec next) {
+        return isStopped() && next.scalePolicy().isPresent()
+                ? next.withReplicas(0)
+                : next.withScaledCount(spec.replicas());
+    }
+
+    /// A user stops a service that scales by load with the count 0, or starts it again with another.
+    public Service switchedTo(long count, Instant now) {
+        ServiceSpec next = count == 0 ? spec.withReplicas(0) : spec.withScaledCount(count);
+        Scaling noted = scaling.orElse(Scaling.NONE).switchedTo(next.replicas(), now);
+        return new Service(
+                id,
+                meta,
+                next,
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                jobStatus,
+                rebalance,
+                deployment,
+                Optional.of(noted));
+    }
+
+    /// Whether it scales by load, and has no tasks until a user gives it a count above zero.
+    public boolean isStopped() {
+        return scaling.filter(Scaling::isStopped).isPresent();
     }
 
     private Optional<Scaling> scalingUnder(ServiceSpec next) {
@@ -152,7 +181,7 @@ public record Service(
 
     /// Whether it has no tasks until its next request.
     public boolean isAsleep() {
-        return spec.replicas() == 0 && spec.scalePolicy().isPresent();
+        return spec.replicas() == 0 && !isStopped() && spec.scalePolicy().isPresent();
     }
 
     public Service endowed(Endpoint given) {

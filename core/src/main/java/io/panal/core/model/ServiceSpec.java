@@ -55,10 +55,13 @@ public record ServiceSpec(
     /// The spec with so many replicas, within the limits of its [#scalePolicy]; the same spec if it has none.
     public ServiceSpec withScaledCount(long count) {
         return scalePolicy()
-                .map(policy -> new Mode.Replicated(Optional.of(Math.clamp(count, policy.min(), policy.max()))))
-                .map(next -> new ServiceSpec(
-                        name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec))
+                .map(policy -> withReplicas(Math.clamp(count, policy.min(), policy.max())))
                 .orElse(this);
+    }
+
+    ServiceSpec withReplicas(long count) {
+        var next = new Mode.Replicated(Optional.of(count));
+        return new ServiceSpec(name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
     }
 
     public RouteClaim routeClaim() {

@@ -31,7 +31,7 @@ public final class RoutedTasks {
             case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ -> false;
         };
         if (service.spec().scalePolicy().filter(ScalePolicy::maySleep).isPresent()) {
-            return true;
+            return !service.isStopped();
         }
         boolean isUpdating = service.updateStatus()
                 .map(Service.UpdateStatus::state)

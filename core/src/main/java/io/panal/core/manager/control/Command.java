@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.codec.Since;
 import io.panal.core.model.Certificate;
@@ -94,18 +95,25 @@ public sealed interface Command {
             boolean rollback,
             String registryAuth,
             String managerDigest,
-            Optional<Deployment> deployment)
+            Optional<Deployment> deployment,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isScale)
             implements Command {
+        /// Marks a request that may come from `service scale`, so that its count is meant even if it is unchanged.
+        public UpdateService withScale(boolean may) {
+            return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, deployment, may);
+        }
+
         public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {
-            this(id, version, spec, rollback, registryAuth, "", Optional.empty());
+            this(id, version, spec, rollback, registryAuth, "", Optional.empty(), false);
         }
 
         public UpdateService withManagerDigest(String digest) {
-            return new UpdateService(id, version, spec, rollback, registryAuth, digest, deployment);
+            return new UpdateService(id, version, spec, rollback, registryAuth, digest, deployment, isScale);
         }
 
         public UpdateService withDeployment(Deployment next) {
-            return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, Optional.of(next));
+            return new UpdateService(
+                    id, version, spec, rollback, registryAuth, managerDigest, Optional.of(next), isScale);
         }
     }
 

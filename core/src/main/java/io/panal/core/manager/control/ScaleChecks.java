@@ -66,6 +66,24 @@ final class ScaleChecks {
         return Optional.empty();
     }
 
+    /// Whether an update stops a service that scales by load, or starts a stopped one.
+    ///
+    /// Clients send back the count that they have read, so the 0 of a sleeping service is not always meant. In a
+    /// stack's file it only lets a new service begin asleep.
+    ///
+    /// @param next the service with the update's spec, and its present count
+    static boolean switches(Service service, Command.UpdateService update, Service next) {
+        if (update.spec().scalePolicy().isEmpty()) {
+            return false;
+        }
+        boolean isDeployment = update.deployment().filter(run -> !run.id().isEmpty()).isPresent();
+        if (update.spec().replicas() > 0) {
+            return service.isStopped() || (service.isAsleep() && !isDeployment && update.isScale() && next.spec().equals(service.spec()));
+        }
+        boolean hasReadAnotherCount = service.spec().replicas() > 0 && update.version() == service.meta().version().index();
+        return !isDeployment && (hasReadAnotherCount || (update.isScale() && next.spec().equals(service.spec())));
+    }
+
     /// A stack's file without `replicas` arrives with 1.
     static Optional<String> warning(Service former, ServiceSpec asked, Service stored) {
         if (asked.replicas() == former.spec().replicas()) {

@@ -120,7 +120,10 @@ final class ServiceControl {
         boolean isOnlyCount = !spec.equals(service.spec())
                 && next.spec().equals(service.spec())
                 && revision.id().equals(service.revision());
-        next = deployed(isOnlyCount ? service : next, command.deployment(), turn);
+        boolean switches = ScaleChecks.switches(service, command, next);
+        boolean isKept = isOnlyCount || (switches && next.spec().equals(service.spec()));
+        next = deployed(isKept ? service : next, command.deployment(), turn);
+        next = switches ? next.switchedTo(spec.replicas(), turn.now()) : next;
         next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.awakenedForUpdate(turn.now()) : next;
         Answer answer = stored(next, revision, turn, unclaimed);
         return answer instanceof Answer.Done(String id, long version, List<String> warnings)

@@ -1,11 +1,11 @@
 package io.panal.core.manager.endpoints;
 
+import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Named;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
-import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.Pages;
 import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
@@ -273,7 +273,9 @@ final class Mesh {
         concerned.add(task.serviceId());
         Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
         known.tasks++;
-        if (task.isWanted() && task.status().state() == TaskState.STARTING && !network.spec().ingress()) {
+        if (task.isWanted()
+                && task.status().state() == TaskState.STARTING
+                && !network.spec().ingress()) {
             view.services().find(task.serviceId()).ifPresent(service -> nameStarting(service, task, view));
         }
         if (task.isWanted() && task.status().state() == TaskState.RUNNING) {
@@ -355,7 +357,7 @@ final class Mesh {
                         : service.spec()
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
-                                .map(policy -> new NetworkOrders.Counted(policy.maySleep())));
+                                .map(policy -> new NetworkOrders.Counted(policy.maySleep() && !service.isStopped())));
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.
