@@ -16,6 +16,43 @@ final class ScaleChecks {
     private ScaleChecks() {}
 
     static Optional<String> refusal(Service service, View view) {
+        return ofPolicy(service, view).or(() -> ofCallers(service, view));
+    }
+
+    /// A call by name passes no proxy, so a sleeping service would refuse it. A pair that exists already passes,
+    /// so that its services can still be scaled and updated.
+    private static Optional<String> ofCallers(Service service, View view) {
+        Optional<ServiceSpec> former = view.services().find(service.id()).map(Service::spec);
+        ServiceSpec spec = service.spec();
+        for (String name : spec.extensions().dependsOn().keySet()) {
+            boolean isKnown = former.filter(was -> was.extensions().dependsOn().containsKey(name))
+                    .isPresent();
+            if (!isKnown
+                    && view.serviceNamed(name)
+                            .filter(other -> maySleep(other.spec()))
+                            .isPresent()) {
+                return Optional.of(cannotWake(spec.name(), name));
+            }
+        }
+        if (!maySleep(spec) || former.filter(ScaleChecks::maySleep).isPresent()) {
+            return Optional.empty();
+        }
+        return view.services().all().stream()
+                .filter(other -> other.spec().extensions().dependsOn().containsKey(spec.name()))
+                .findFirst()
+                .map(other -> cannotWake(other.spec().name(), spec.name()));
+    }
+
+    private static boolean maySleep(ServiceSpec spec) {
+        return spec.scalePolicy().filter(ScalePolicy::maySleep).isPresent();
+    }
+
+    private static String cannotWake(String caller, String sleeper) {
+        return "service %1$s depends on %2$s, which may sleep, and a call by its name cannot wake it: set %3$s of %2$s to 1"
+                .formatted(caller, sleeper, ScalePolicy.MIN);
+    }
+
+    private static Optional<String> ofPolicy(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (spec.scalePolicy().isPresent()) {
             ScalePolicy policy = spec.scalePolicy().get();
@@ -76,12 +113,19 @@ final class ScaleChecks {
         if (update.spec().scalePolicy().isEmpty()) {
             return false;
         }
-        boolean isDeployment = update.deployment().filter(run -> !run.id().isEmpty()).isPresent();
+        boolean isDeployment =
+                update.deployment().filter(run -> !run.id().isEmpty()).isPresent();
         if (update.spec().replicas() > 0) {
-            return service.isStopped() || (service.isAsleep() && !isDeployment && update.isScale() && next.spec().equals(service.spec()));
+            return service.isStopped()
+                    || (service.isAsleep()
+                            && !isDeployment
+                            && update.isScale()
+                            && next.spec().equals(service.spec()));
         }
-        boolean hasReadAnotherCount = service.spec().replicas() > 0 && update.version() == service.meta().version().index();
-        return !isDeployment && (hasReadAnotherCount || (update.isScale() && next.spec().equals(service.spec())));
+        boolean hasReadAnotherCount = service.spec().replicas() > 0
+                && update.version() == service.meta().version().index();
+        return !isDeployment
+                && (hasReadAnotherCount || (update.isScale() && next.spec().equals(service.spec())));
     }
 
     /// A stack's file without `replicas` arrives with 1.
