@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /// The recipes of all images that Panal can build.
 final class Recipes {
-    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// A shell, its tools, and the users and libraries that all Debian packages need.
-    private static final List<String> BASE = List.of(
+    static final List<String> BASE = List.of(
             "base-files",
             "base-passwd",
             "bash",
@@ -25,10 +25,10 @@ final class Recipes {
             "libc-bin");
 
     /// Packages that only dpkg and its scripts need.
-    private static final List<String> INSTALLATION = List.of("dpkg", "debconf", "libdebconfclient0");
+    static final List<String> INSTALLATION = List.of("dpkg", "debconf", "libdebconfclient0");
 
     /// What the scripts of the base packages would do.
-    private static final List<PackageStep> BASE_STEPS = List.of(
+    static final List<PackageStep> BASE_STEPS = List.of(
             new PackageStep.Copy("usr/share/base-passwd/passwd.master", "etc/passwd"),
             new PackageStep.Copy("usr/share/base-passwd/group.master", "etc/group"),
             new PackageStep.Copy("usr/share/libc-bin/nsswitch.conf", "etc/nsswitch.conf"),
@@ -61,6 +61,8 @@ final class Recipes {
             case "library/registry" -> Optional.of(registry());
             case "library/postgres" -> Optional.of(postgres());
             case "library/eclipse-temurin" -> Optional.of(java(!tag.contains("jre")));
+            case "library/mariadb" -> Optional.of(ApplicationRecipes.mariadb());
+            case "library/wordpress" -> Optional.of(ApplicationRecipes.wordpress());
             default -> Optional.empty();
         };
     }

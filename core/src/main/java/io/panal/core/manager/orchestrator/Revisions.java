@@ -39,7 +39,8 @@ public final class Revisions {
                 spec.hostPorts(),
                 spec.extensions().ofTask(),
                 "",
-                ""), false);
+                "",
+                false));
         // The manager that got this request may not be the one that has the image.
         Optional<Revision> ofSameTag = present.filter(own -> own.imageName().equals(plain.imageName()));
         // Otherwise whoever may change the image could have the login sent to a server of their own.

@@ -1,0 +1,95 @@
+package io.panal.images.debian;
+
+import io.panal.images.debian.Recipe.Run;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The recipes of the applications in `examples/apps`.
+final class ApplicationRecipes {
+    private static final String APACHE = lines(
+                    "LoadModule %1$s_module /usr/lib/apache2/modules/mod_%1$s.so",
+                    "mpm_prefork authz_core dir mime rewrite")
+            + """
+            Listen 80
+            ServerName localhost
+            User www-data
+            Group www-data
+            PidFile /run/apache2.pid
+            DefaultRuntimeDir /run
+            ErrorLog /dev/stderr
+            TypesConfig /etc/mime.types
+            DocumentRoot /var/www/html
+            DirectoryIndex index.php
+            AddType application/x-httpd-php .php
+            <Directory /var/www/html>
+                AllowOverride All
+            </Directory>
+            """;
+
+    private ApplicationRecipes() {}
+
+    /// With Galera, and the programs with which it copies a member's data.
+    static Recipe mariadb() {
+        List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
+        steps.addAll(List.of(
+                new PackageStep.Line("etc/passwd", "mysql:x:999:999::/var/lib/mysql:/bin/sh"),
+                new PackageStep.Line("etc/group", "mysql:x:999:"),
+                new PackageStep.Directory("var/lib/mysql", "rwxr-xr-x"),
+                new PackageStep.Owner("var/lib/mysql", 999),
+                new PackageStep.Directory("run/mysqld", "trwxrwxrwx"),
+                new PackageStep.Text(
+                        "etc/mysql/my.cnf", "[mariadbd]\nskip-name-resolve\n!includedir /etc/mysql/conf.d/\n"),
+                new PackageStep.Remove("usr/{share/perl,share/perl5,lib/*/perl,lib/*/libperl*,bin/aria_*,bin/myisam*}"),
+                new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "mariadb.sh")));
+        List<String> others = new ArrayList<>(Recipes.BASE);
+        others.addAll(List.of("util-linux", "procps", "diffutils", "mawk"));
+        Run run = new Run(
+                List.of("docker-entrypoint.sh"),
+                List.of("mariadbd"),
+                Map.of("PATH", Recipes.PATH),
+                List.of("3306/tcp"),
+                List.of("/var/lib/mysql"),
+                "");
+        return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALLATION, steps, run);
+    }
+
+    /// With Apache and PHP.
+    static Recipe wordpress() {
+        List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
+        steps.addAll(List.of(
+                new PackageStep.Text("etc/apache2/apache2.conf", APACHE),
+                new PackageStep.Text(
+                        "usr/local/etc/php/conf.d/extensions.ini",
+                        "zend_extension=opcache\ndisplay_errors=0\nlog_errors=1\n"
+                                + lines("extension=%s", "mysqlnd mysqli ctype fileinfo gd iconv xml")),
+                new PackageStep.Join("usr/share/ca-certificates/mozilla", "etc/ssl/certs/ca-certificates.crt"),
+                new PackageStep.Link("usr/bin/php", "php.default"),
+                new PackageStep.Remove("var/www/html/*"),
+                new PackageStep.Remove("usr/{share/perl,share/perl5,lib/*/perl,lib/*/libperl*,bin/mariadb*}"),
+                new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "wordpress.sh"),
+                new PackageStep.Link("usr/local/bin/docker-ensure-installed.sh", "docker-entrypoint.sh"),
+                new PackageStep.Link("usr/local/bin/apache2-foreground", "docker-entrypoint.sh")));
+        List<String> others = new ArrayList<>(Recipes.BASE);
+        others.addAll(List.of(
+                "apache2", "libapache2-mod-php", "php-cli", "php-xml", "tar", "wordpress-theme-twentytwentythree"));
+        var environment = new TreeMap<>(Map.of("PATH", Recipes.PATH, "PHP_INI_SCAN_DIR", "/usr/local/etc/php/conf.d"));
+        Run run = new Run(
+                List.of("docker-entrypoint.sh"),
+                List.of("apache2-foreground"),
+                environment,
+                List.of("80/tcp"),
+                List.of("/var/www/html"),
+                "SIGWINCH");
+        return new Recipe("wordpress", "wordpress", others, Recipes.INSTALLATION, steps, run);
+    }
+
+    private static String lines(String format, String words) {
+        return Stream.of(words.split(" "))
+                .map(word -> format.formatted(word) + "\n")
+                .collect(Collectors.joining());
+    }
+}

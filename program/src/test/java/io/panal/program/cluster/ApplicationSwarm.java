@@ -1,0 +1,93 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Three servers for a stack of `examples/apps`, and what an operator does to them.
+///
+/// Only the first is a manager, so that its reboot leaves nobody who could replace its tasks meanwhile.
+record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoCloseable {
+    static final List<String> MACHINES = List.of("one", "two", "three");
+
+    /// @param images such as `library/mariadb:10.11`
+    static ApplicationSwarm make(String... images) throws IOException {
+        Place place = Place.make();
+        place.create(MACHINES.toArray(String[]::new));
+        var swarm = new ApplicationSwarm(place, ImageRegistry.in(place, images));
+        swarm.panal("swarm init --advertise-addr " + place.address("one"));
+        String token = swarm.panal("swarm join-token -q worker");
+        for (String worker : List.of("two", "three")) {
+            place.panal(worker, "swarm", "join", "--token", token, place.address("one"))
+                    .must();
+        }
+        return swarm;
+    }
+
+    String panal(String words) {
+        return place.panal("one", words.split(" ")).must();
+    }
+
+    void secret(String name, String value) {
+        place.inside("one", "printf %s | docker secret create %s -".formatted(value, name))
+                .must();
+    }
+
+    /// Returns when the stack runs.
+    void deploy(String application, String stack, Map<String, String> variables) {
+        Map<String, String> environment = new HashMap<>(place.surroundings("one"));
+        environment.putAll(variables);
+        Path file = Path.of("../examples/apps", application, "compose.yaml")
+                .toAbsolutePath()
+                .normalize();
+        Place.here(environment, List.of("stack", "deploy", "--timeout", "8m", "-c", file.toString(), stack))
+                .must();
+    }
+
+    /// The nodes on which a service's wanted tasks run.
+    List<String> nodesOf(String service) {
+        return panal("service ps -f desired-state=running --format {{.Node}}/{{.CurrentState}} " + service)
+                .lines()
+                .filter(line -> line.contains("/Running"))
+                .map(line -> line.split("/")[0])
+                .toList();
+    }
+
+    void restartEachDaemon() {
+        String daemon = "-f '^[^ ]*java .*Main daemon'";
+        for (String machine : MACHINES) {
+            place.inside(
+                            machine,
+                            "old=$(pgrep %s); kill $old; timeout 90 tail --pid $old -f /dev/null".formatted(daemon))
+                    .must();
+            Eventually.is(
+                    machine,
+                    "active",
+                    () -> place.panal(machine, "info", "-f", "{{.Swarm.LocalNodeState}}")
+                            .out()
+                            .strip());
+        }
+    }
+
+    /// The manager stops first, so that it sees no task end.
+    void rebootEverything() {
+        MACHINES.forEach(machine -> place.machine("stop", machine).must());
+        place.machine("start", "one", "two", "three").must();
+    }
+
+    /// The machines have this host's clock and programs, whose findings do not count.
+    void awaitNoProblem() {
+        Eventually.asserted(() -> assertThat(place.inside("one", "panal doctor").said())
+                .contains("ok     services", "ok     nodes", "ok     volumes"));
+    }
+
+    @Override
+    public void close() {
+        registry.close();
+        place.close();
+    }
+}

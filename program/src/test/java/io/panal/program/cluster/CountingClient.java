@@ -1,0 +1,68 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/// Writes numbered rows to an application all the time, and counts its failed requests and lost rows.
+final class CountingClient implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final int MOST_ROWS = 5000;
+
+    private final Supplier<List<String>> stored;
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final Thread thread;
+    private volatile boolean isClosed;
+
+    /// @param request writes the row with this number, and reads it back
+    /// @param stored reads the numbers of all rows
+    CountingClient(IntFunction<Ran> request, Supplier<List<String>> stored) {
+        this.stored = stored;
+        thread = Thread.ofPlatform().daemon().start(() -> {
+            for (int row = 1; row <= MOST_ROWS && !isClosed; row++) {
+                Ran ran = request.apply(row);
+                boolean _ = ran.isWell() ? acknowledged.add(Integer.toString(row)) : failures.add(ran.said());
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        });
+    }
+
+    /// Runs an operation, waits until the application answers again, and checks that it has every acknowledged row.
+    ///
+    /// @return the errors of the requests that have failed meanwhile
+    List<String> during(String name, Runnable operation) {
+        awaitRows();
+        failures.clear();
+        int before = acknowledged.size();
+        operation.run();
+        awaitRows();
+        List<String> rows = List.copyOf(acknowledged);
+        Eventually.asserted(
+                () -> assertThat(stored.get()).as("the rows after " + name).containsAll(rows));
+        System.out.printf(
+                "%s: %d rows written, %d requests failed, no row lost%n", name, rows.size() - before, failures.size());
+        return List.copyOf(failures);
+    }
+
+    private void awaitRows() {
+        int wanted = acknowledged.size() + 3;
+        Eventually.asserted(() -> assertThat(acknowledged.size())
+                .as(() -> "rows; the last failure: "
+                        + failures.reversed().stream().findFirst())
+                .isGreaterThanOrEqualTo(wanted));
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        isClosed = true;
+        thread.join();
+    }
+}

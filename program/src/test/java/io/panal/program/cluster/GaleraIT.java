@@ -1,0 +1,101 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// `examples/apps/galera`, while a client in its network adds rows through the service's name, and reads them back.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class GaleraIT {
+    private ApplicationSwarm swarm;
+    private CountingClient client;
+
+    @BeforeAll
+    void deploy() throws IOException {
+        swarm = ApplicationSwarm.make("library/mariadb:10.11");
+        swarm.secret("galera_password", "secret");
+        swarm.deploy("galera", "galera", Map.of());
+        swarm.place()
+                .docker(
+                        "one",
+                        "run -d --name client --restart always --stop-signal KILL --network galera_default --entrypoint sleep mariadb:10.11 99999"
+                                .split(" "))
+                .must();
+        sql("db", "create table orders (id int primary key)").must();
+        client = new CountingClient(
+                row -> sql(
+                        "db", "insert into orders values (%d); select id from orders where id = %1$d".formatted(row)),
+                () -> sql("db", "select id from orders").out().lines().toList());
+    }
+
+    /// Enters the client's container without the daemon, which may be restarting.
+    private Ran sql(String host, String statement) {
+        return swarm.place()
+                .inside(
+                        "one",
+                        "timeout 60 nsenter -t $(pgrep -fx 'sleep 99999') -m -n mariadb -h %s -ushop -psecret shop -Ne \"%s\""
+                                .formatted(host, statement));
+    }
+
+    private void awaitMembers(int count) {
+        Eventually.asserted(() -> {
+            assertThat(swarm.nodesOf("galera_db")).hasSize(count);
+            assertThat(sql("db", "show status like 'wsrep_cluster_size'").must())
+                    .endsWith("\t" + count);
+        });
+    }
+
+    @AfterAll
+    void clear() throws InterruptedException {
+        try (var _ = swarm;
+                var _ = client) {
+            System.out.println(swarm.place()
+                    .panal("one", "stack", "ps", "--no-trunc", "galera")
+                    .said());
+        }
+    }
+
+    @Test
+    @Order(1)
+    void membersJoinByTheirHostNamesAndAnUpdateFailsNoRequest() {
+        awaitMembers(3);
+        assertThat(client.during("an update", () -> swarm.panal("service update -q --force galera_db")))
+                .isEmpty();
+        awaitMembers(3);
+    }
+
+    @Test
+    @Order(2)
+    void aRestartOfEachDaemonFailsNoRequest() {
+        assertThat(client.during("restarts", swarm::restartEachDaemon)).isEmpty();
+    }
+
+    @Test
+    @Order(3)
+    void aDrainFailsNoRequest() {
+        assertThat(client.during("a drain", () -> {
+                    swarm.panal("node update --availability drain two");
+                    awaitMembers(2);
+                    swarm.panal("node update --availability active two");
+                    awaitMembers(3);
+                }))
+                .isEmpty();
+    }
+
+    @Test
+    @Order(4)
+    void itReturnsAfterARebootOfEverything() {
+        client.during("a reboot", swarm::rebootEverything);
+        awaitMembers(3);
+        swarm.awaitNoProblem();
+    }
+}

@@ -1,0 +1,133 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// `examples/apps/wordpress`, while an author uploads a file through the route again and again, and reads it back.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class WordPressIT {
+    private static final String LOGIN =
+            "<param><value>0</value></param><param><value>admin</value></param><param><value>secret</value></param>";
+
+    private ApplicationSwarm swarm;
+    private CountingClient client;
+    private String curl;
+
+    @BeforeAll
+    void deploy() throws IOException {
+        swarm = ApplicationSwarm.make("library/wordpress:6", "library/mariadb:10.11");
+        swarm.secret("blog_database", "secret");
+        swarm.secret("blog_admin", "secret");
+        deploy(1);
+        curl = "curl -sSfk -m 60 --connect-to ::%s: ".formatted(swarm.place().address("one"));
+        client = new CountingClient(this::upload, this::uploads);
+    }
+
+    /// WordPress must not ask its makers' servers.
+    private void deploy(int version) {
+        String settings = "define('WP_HTTP_BLOCK_EXTERNAL', true); define('DISABLE_WP_CRON', true); // " + version;
+        swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", settings));
+    }
+
+    /// Each upload is a row in the database and a file in the volume.
+    private Ran upload(int row) {
+        String file =
+                "<member><name>name</name><value>row%d.txt</value></member><member><name>type</name><value>text/plain</value></member><member><name>bits</name><value>%1$d</value></member>"
+                        .formatted(row);
+        return Commands.run("sh", "-c", call("wp.uploadFile", file) + " | grep -x " + row);
+    }
+
+    private List<String> uploads() {
+        return Commands.run(
+                        "sh",
+                        "-c",
+                        call("wp.getMediaLibrary", "<member><name>number</name><value>9999</value></member>"))
+                .out()
+                .lines()
+                .toList();
+    }
+
+    /// A command that calls a method of XML-RPC, and prints the files that the answer names.
+    private String call(String method, String members) {
+        String body =
+                "<?xml version=\"1.0\"?><methodCall><methodName>%s</methodName><params>%s<param><value><struct>%s</struct></value></param></params></methodCall>"
+                        .formatted(method, LOGIN, members);
+        return "%s -d '%s' https://blog.test/xmlrpc.php | grep -o 'https://[^<]*txt' | sort -u | xargs %1$s -w '\\n'"
+                .formatted(curl, body);
+    }
+
+    private String migrations() {
+        return swarm.place()
+                .docker(
+                        "one",
+                        "exec",
+                        "blog_db.1",
+                        "mariadb",
+                        "-uwordpress",
+                        "-psecret",
+                        "wordpress",
+                        "-Ne",
+                        "select option_value from wp_options where option_name = 'migrations'")
+                .must();
+    }
+
+    @AfterAll
+    void clear() throws InterruptedException {
+        try (var _ = swarm;
+                var _ = client) {
+            System.out.println(swarm.place()
+                    .panal("one", "stack", "ps", "--no-trunc", "blog")
+                    .said());
+        }
+    }
+
+    @Test
+    @Order(1)
+    void anUpdateMigratesOnceAndFailsNoRequest() {
+        assertThat(client.during("an update", () -> deploy(2))).isEmpty();
+        assertThat(migrations()).isEqualTo("2");
+        assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").must()).contains("Hello world!");
+    }
+
+    @Test
+    @Order(2)
+    void aRestartOfEachDaemonFailsNoRequest() {
+        assertThat(client.during("restarts", swarm::restartEachDaemon)).isEmpty();
+    }
+
+    /// WordPress answers 500 while its only database moves.
+    @Test
+    @Order(3)
+    void uploadsAndRowsLeaveADrainedNode() {
+        for (String service : List.of("blog_web", "blog_db")) {
+            String node = swarm.nodesOf(service).getFirst();
+            client.during("a drain of " + service, () -> {
+                swarm.panal("node update --availability drain " + node);
+                for (String each : List.of("blog_web", "blog_db")) {
+                    Eventually.asserted(
+                            () -> assertThat(swarm.nodesOf(each)).hasSize(1).doesNotContain(node));
+                }
+                swarm.panal("node update --availability active " + node);
+            });
+        }
+    }
+
+    @Test
+    @Order(4)
+    void itReturnsAfterARebootOfEverything() {
+        client.during("a reboot", swarm::rebootEverything);
+        assertThat(migrations()).isEqualTo("2");
+        swarm.awaitNoProblem();
+    }
+}
