@@ -468,4 +468,16 @@ class GuardsTest {
         assertThat(status("https://a.test/")).isEqualTo("200");
         assertThat(counter.count(web)).containsKey("web1");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--http1.1", "--http2", "--http2 --compressed", "--http2 -X DELETE"})
+    void aRequestWithoutAnAnswerReachesTheApplicationOnce(String protocol) throws Exception {
+        serve("a.test:8080|compress=true");
+        assertThat(status(protocol + " https://a.test/")).isEqualTo("200");
+        int before = Integer.parseInt(run("curl -s 127.0.0.1:8080/drops"));
+
+        assertThat(status(protocol + " https://a.test/drop")).isEqualTo("502");
+
+        assertThat(run("curl -s 127.0.0.1:8080/drops")).asInt().isEqualTo(before + 1);
+    }
 }
