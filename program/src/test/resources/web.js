@@ -16,7 +16,7 @@ socket.onmessage = ({ data }) => {
 let waiting;
 let drops = 0;
 const held = new Set();
-const plain = require('http').createServer((request, answer) => {
+const plain = require('http').createServer({ maxHeaderSize: 65536 }, (request, answer) => {
     const count = Number(request.url.split('=')[1]);
     if (request.url === '/page') return answer.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
     if (request.url === '/until-done') return (waiting = answer);
@@ -30,7 +30,7 @@ const plain = require('http').createServer((request, answer) => {
     if (request.url.startsWith('/release=')) setTimeout(() => held.forEach((one) => one.end('released')), count);
     if (request.url === '/cut') return answer.write('part', () => request.socket.end());
     if (request.url === '/text') return answer.writeHead(200, { 'content-type': 'text/html', server: 'web' }).end('text '.repeat(9000));
-    if (request.url === '/auth' && request.headers.cookie === 'user=ana') return answer.writeHead(202, { 'x-user': 'ana' }).end();
+    if (request.url === '/auth' && /^user=ana(;|$)/.test(request.headers.cookie)) return answer.writeHead(202, { 'x-user': 'ana', 'set-cookie': ['session=renewed', 'seen=1'] }).end();
     if (request.url === '/auth') return answer.writeHead(401, { 'set-cookie': ['a=1', 'b=2'] }).end(JSON.stringify(request.headers) + '.'.repeat(request.headers['x-dots'] ?? 50000) + 'sign in');
     if (request.url === '/endless') return answer.write('first line\n');
     request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));

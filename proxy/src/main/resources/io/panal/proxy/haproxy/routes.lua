@@ -258,6 +258,9 @@ function kinds.auth(rule, request)
         return answer
     end
     for at = 4, #rule do change(request, rule[at], answer.headers[rule[at]] or {}) end
+    -- It may have renewed the session.
+    local cookies = answer.headers["set-cookie"] or {}
+    for at = 0, #cookies do request.cookies[#request.cookies + 1] = cookies[at] end
 end
 
 function kinds.strip(rule, request)
@@ -303,7 +306,7 @@ end
 
 local function judge(txn, host, path, route)
     local backend, id = route:match("^([^:]+):?([^:]*)")
-    local request = { txn = txn, host = host, path = path, backend = backend, changes = {}, response_headers = {} }
+    local request = { txn = txn, host = host, path = path, backend = backend, changes = {}, response_headers = {}, cookies = {} }
     local rules = id == "" and {} or rules_of(id)
     request.refusal = not rules and UNDECIDED
     for _, rule in ipairs(rules or {}) do
@@ -338,7 +341,8 @@ local function count_waiting(backend, wait)
     if age >= 1 then
         round = { began = now(), count = 0, former = age < 2 and round.count or 0 }
         rounds[backend] = round
-        ask("waiting.sock", backend .. " " .. math.max(1, round.former) .. "\n", read_line, 1)
+        -- A daemon that is late must not fail the request: the next round tells it again.
+        pcall(ask, "waiting.sock", backend .. " " .. math.max(1, round.former) .. "\n", read_line, 1)
     end
     if wait.round ~= round then wait.round, round.count = round, round.count + 1 end
     return math.max(round.count, round.former)
@@ -373,7 +377,7 @@ core.register_action("route", { "http-req" }, function(txn)
         if not route or txn.sf:stopping() ~= "0" then return txn:set_var("txn.backend", "successor") end
     until route == judged and not has_paused
     txn:set_priv(request)
-    if request.response_headers[1] then txn:set_var("txn.has_headers", true) end
+    if request.response_headers[1] or request.cookies[1] then txn:set_var("txn.has_headers", true) end
     if request.refusal then
         if not request.refusal.question then return end
         request = { backend = "auth_page", path = path, changes = request.refusal.question.changes, uri = request.refusal.question.uri }
@@ -393,6 +397,7 @@ core.register_action("response_headers", { "http-res" }, function(txn)
         txn.http:res_del_header(rule[1])
         if rule[2] ~= "" then txn.http:res_add_header(rule[1], rule[2]) end
     end
+    for _, cookie in ipairs(txn:get_priv().cookies) do txn.http:res_add_header("set-cookie", cookie) end
 end)
 
 -- The default backend: it also answers when the action has failed.

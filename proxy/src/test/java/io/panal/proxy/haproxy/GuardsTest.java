@@ -31,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
@@ -479,5 +481,40 @@ class GuardsTest {
         assertThat(status(protocol + " https://a.test/drop")).isEqualTo("502");
 
         assertThat(run("curl -s 127.0.0.1:8080/drops")).asInt().isEqualTo(before + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--http1.1", "--http2"})
+    void aLargeCookiePassesAndTheAuthServiceRenewsIt(String protocol) throws Exception {
+        serve("a.test:8080|auth=login:8080/auth");
+        String request = " https://a.test/ -H 'cookie: user=ana; token=%s'";
+
+        assertThat(curl(protocol + request.formatted("x".repeat(16 << 10))))
+                .contains(" 200", "set-cookie: session=renewed", "set-cookie: seen=1", "x".repeat(16 << 10));
+    }
+
+    /// On a busy host the daemon answers late.
+    @Test
+    void aRequestThatWakesAServiceOutlastsASilentDaemon() throws Exception {
+        counted = Optional.of(new NetworkOrders.Counted(true));
+        replaced = Set.of("web1");
+        serve("a.test:8080");
+        var heard = new CountDownLatch(1);
+        var released = new Semaphore(0);
+        counter.onWaiting(() -> {
+            heard.countDown();
+            released.acquireUninterruptibly();
+        });
+        try (Socket client = send(connect(), "GET /")) {
+            heard.await();
+            client.setSoTimeout(5000);
+            assertThatThrownBy(() -> head(client)).isInstanceOf(SocketTimeoutException.class);
+            released.release(1000);
+            replaced = Set.of();
+            serve("a.test:8080");
+
+            client.setSoTimeout(30_000);
+            assertThat(head(client)).contains(" 200 ");
+        }
     }
 }
