@@ -36,7 +36,15 @@ final class ServiceOrder {
                 .filter(one -> one.dependencies().stream().noneMatch(open::containsKey))
                 .map(Open::step)
                 .toList();
-        return ready.isEmpty() ? open.values().stream().map(Open::step).toList() : ready;
+        return ready.isEmpty() ? steps() : ready;
+    }
+
+    List<DeploymentStep> steps() {
+        return open.values().stream().map(Open::step).toList();
+    }
+
+    void replace(DeploymentStep step) {
+        open.computeIfPresent(step.spec().text("Name"), (_, former) -> new Open(step, former.dependencies()));
     }
 
     /// The steps of services that still have the ports for which others were refused.

@@ -151,10 +151,28 @@ public final class StackDeployment {
             if (needsAnotherPass(outcomes)) {
                 return false;
             }
-            if (!services.advance(outcomes) && !services.advance(all(services.portHolders(outcomes)))) {
-                refuse(outcomes);
+            if (!services.advance(outcomes)) {
+                List<Outcome> ofHolders = all(services.portHolders(outcomes));
+                if (!services.advance(ofHolders) && !exchangeRoutes(services, ofHolders)) {
+                    refuse(outcomes);
+                }
             }
         }
+        return true;
+    }
+
+    /// @param ofHolders the refusals of services that hold what others want
+    /// @return whether these only waited for each other's routes, which they have now
+    private boolean exchangeRoutes(ServiceOrder services, List<Outcome> ofHolders) throws IOException {
+        List<DeploymentStep.Update> holders = RouteExchange.holders(services.steps());
+        boolean isCircle = ofHolders.stream()
+                .allMatch(one -> services.portHolders(List.of(one)).stream().anyMatch(holders::contains));
+        if (ofHolders.isEmpty() || !isCircle) {
+            return false;
+        }
+        holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
+        ParallelRequests.Work<List<DeploymentStep.Update>> exchange = engine -> RouteExchange.exchange(holders, engine);
+        requests.all(List.of(exchange)).getFirst().forEach(services::replace);
         return true;
     }
 

@@ -1,0 +1,99 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.ScalePolicy;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Lets services of one deployment exchange the names of their routes.
+///
+/// A name never has two owners, so each of these services first moves to a name that nobody asks for.
+final class RouteExchange {
+    private RouteExchange() {}
+
+    /// The updates that hold a name which another of the steps wants; none if two steps want the same name.
+    static List<DeploymentStep.Update> holders(List<DeploymentStep> steps) {
+        Set<String> wanted = new HashSet<>();
+        if (!steps.stream().flatMap(step -> keys(step.spec()).stream()).allMatch(wanted::add)) {
+            return List.of();
+        }
+        return steps.stream()
+                .filter(DeploymentStep.Update.class::isInstance)
+                .map(DeploymentStep.Update.class::cast)
+                .filter(update -> update.service().strings("Spec.Labels").containsKey(Route.LABEL))
+                .filter(update -> keys(update.service().tree("Spec")).stream()
+                        .anyMatch(key ->
+                                wanted.contains(key) && !keys(update.spec()).contains(key)))
+                .toList();
+    }
+
+    private static List<String> keys(JsonObject spec) {
+        return routes(spec).stream()
+                .flatMap(route -> route.keys().stream())
+                .distinct()
+                .toList();
+    }
+
+    private static List<Route> routes(JsonObject spec) {
+        return RouteClaim.of(spec.strings("Labels")).routes();
+    }
+
+    /// Gives each service its new routes, and changes nothing else. Its real update follows, so that a rollback
+    /// returns to the former tasks under the new names.
+    ///
+    /// @return the same steps for the changed services
+    static List<DeploymentStep.Update> exchange(List<DeploymentStep.Update> holders, EngineClient engine)
+            throws IOException {
+        List<DeploymentStep.Update> released = new ArrayList<>();
+        for (DeploymentStep.Update update : holders) {
+            // With some route, it keeps its tasks, its guards and its scaling.
+            int port = routes(update.service().tree("Spec")).getFirst().port();
+            Map<String, String> labels = new TreeMap<>(update.service().strings("Spec.Labels"));
+            labels.put(
+                    Route.LABEL,
+                    "%s.exchange.test:%d".formatted(update.service().text("ID"), port));
+            released.add(relabel(update, labels, engine));
+        }
+        List<DeploymentStep.Update> renamed = new ArrayList<>();
+        for (DeploymentStep.Update update : released) {
+            Map<String, String> labels = new TreeMap<>(update.spec().strings("Labels"));
+            labels.keySet().removeIf(label -> !isOfRoutes(label));
+            update.service().strings("Spec.Labels").forEach((label, value) -> {
+                if (!isOfRoutes(label)) {
+                    labels.put(label, value);
+                }
+            });
+            renamed.add(relabel(update, labels, engine));
+        }
+        return renamed;
+    }
+
+    /// A name must come together with its guards, and scaling may need a route.
+    private static boolean isOfRoutes(String label) {
+        return label.startsWith(Route.LABEL) || label.startsWith(ScalePolicy.PREFIX);
+    }
+
+    private static DeploymentStep.Update relabel(
+            DeploymentStep.Update update, Map<String, String> labels, EngineClient engine) throws IOException {
+        String id = update.service().text("ID");
+        RequestPath path = RequestPath.of("/services/", id, "/update");
+        path.with("version", Long.toString(update.service().number("Version.Index")));
+        engine.post(
+                path.toString(),
+                update.service().tree("Spec").copy().put("Labels", labels).map());
+        return new DeploymentStep.Update(
+                engine.get(RequestPath.of("/services/", id).toString()),
+                update.spec(),
+                update.former(),
+                update.wanted());
+    }
+}
