@@ -36,6 +36,9 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         steps.removeIf(step -> SwarmVolumes.named(step.spec()).isEmpty()
                 && SwarmVolumes.named(former(step)).isEmpty());
         VolumeNotes notes = none();
+        for (DeploymentStep step : changes.services()) {
+            VolumeUse.reconfigured(options(former(step)), options(step.spec())).forEach(what -> notes.warn(step, what));
+        }
         if (steps.isEmpty()) {
             return notes;
         }
@@ -69,6 +72,14 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         Map<String, JsonObject> volumes = new TreeMap<>();
         listed.get().forEach(volume -> volumes.put(volume.text("Name"), volume));
         return Optional.of(new Swarm(volumes, volumes.isEmpty() ? List.of() : SwarmNodes.list(engine)));
+    }
+
+    private static Map<String, Map<String, String>> options(JsonObject spec) {
+        Map<String, Map<String, String>> options = new TreeMap<>();
+        for (JsonObject mount : spec.trees("TaskTemplate.ContainerSpec.Mounts")) {
+            options.put(mount.text("Source"), mount.strings("VolumeOptions.DriverConfig.Options"));
+        }
+        return options;
     }
 
     private static Map<String, String> places(JsonObject spec) {

@@ -77,6 +77,16 @@ public record VolumeUse(
                 .toList();
     }
 
+    /// Says which volumes get other driver options in vain. Each sentence continues "service NAME ...".
+    ///
+    /// @param former the options by the volumes' names
+    public static List<String> reconfigured(Map<String, Map<String, String>> former, Map<String, Map<String, String>> next) {
+        return former.entrySet().stream()
+                .filter(was -> !was.getKey().isEmpty() && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
+                .map(was -> "keeps the former driver_opts of volume %s on each node that has it: give the volume another name".formatted(was.getKey()))
+                .toList();
+    }
+
     /// Empty for a mount without any.
     public static Map<String, String> driverOptions(ContainerSpec.Mount mount) {
         return mount.volumeOptions()

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Checks the labels of a service's volumes, and finds what a user should know about them.
 final class VolumeChecks {
@@ -137,10 +138,20 @@ final class VolumeChecks {
                 .forEach(volume -> warnings.add("service %s leaves its data behind: volume %s is on %s, and stays there"
                         .formatted(
                                 next.spec().name(), volume.name(), volume.home().hostname())));
-        VolumeUse.displaced(places(former), places(next))
+        Stream.concat(
+                        VolumeUse.displaced(places(former), places(next)).stream(),
+                        VolumeUse.reconfigured(options(former), options(next)).stream())
                 .forEach(what ->
                         warnings.add("service %s %s".formatted(next.spec().name(), what)));
         return warnings;
+    }
+
+    private static Map<String, Map<String, String>> options(Service service) {
+        Map<String, Map<String, String>> options = new TreeMap<>();
+        service.spec().taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.mounts().stream())
+                .forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
+        return options;
     }
 
     private static Map<String, String> places(Service service) {
