@@ -139,7 +139,7 @@ public final class Engine implements Handler, AutoCloseable {
                 parts.swarm(),
                 shared.networks().local(),
                 new MovedTags(registries::resolve),
-                new ManagerDigests(services::digestOf));
+                new ManagerDigests(services::digestOf, registries::resolve));
         router = new Router(Router::notFound);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))

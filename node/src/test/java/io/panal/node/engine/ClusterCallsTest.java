@@ -167,7 +167,9 @@ class ClusterCallsTest {
                 new MovedTags((name, _) -> {
                     throw new IOException("no registry has " + name);
                 }),
-                new ManagerDigests(_ -> Optional.empty()));
+                new ManagerDigests(_ -> Optional.empty(), (name, _) -> {
+                    throw new IOException("no registry has " + name);
+                }));
         var router = new Router(Router::notFound);
         calls.routes(router);
         var gate = new Gate(swarm, new AuditLog(directory));
