@@ -13,35 +13,51 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Remembers the mount points below which tasks have had their files, one file for each.
 ///
 /// Where a share or a disk is not mounted, its mount point is an empty directory, on which a database starts anew.
-public record KnownMounts(Path directory) {
+public record KnownMounts(Volumes volumes) {
     /// The system mounts and unmounts things here as it likes.
     private static final List<String> VOLATILE = List.of("/proc", "/sys", "/dev", "/run", "/tmp");
 
-    /// Checks the host's path behind a task's mount, and notes its mount point. Other kinds of mounts pass.
+    /// File systems that no other host can have mounted too. An unknown one counts as shared.
+    private static final List<String> LOCAL = List.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay");
+
+    /// Checks the host's paths behind a task's mounts, and notes their mount points.
     ///
-    /// @throws IOException if its file system is silent, or is no longer mounted
-    public void admit(ContainerSpec.Mount mount) throws IOException {
-        Optional<String> source = mount.type().equals("bind")
-                ? Optional.of(mount.source())
-                : VolumeUse.boundPath(VolumeUse.driverOptions(mount));
-        if (source.isPresent() && source.get().startsWith("/")) {
-            Path path = Path.of(source.get());
-            MountProbes.require(path);
-            admit(SingleUseThread.run(() -> withoutLinks(path)));
+    /// @return whether one of [VolumeUse#boundData] lies on a disk of this host
+    /// @throws IOException if a file system is silent, or is no longer mounted
+    public boolean admit(List<ContainerSpec.Mount> mounts) throws IOException {
+        boolean hasLocalData = false;
+        for (ContainerSpec.Mount mount : mounts) {
+            Optional<String> named =
+                    mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(options(mount));
+            if (named.isPresent() && named.get().startsWith("/")) {
+                MountProbes.require(Path.of(named.get()));
+                Path source = SingleUseThread.run(() -> withoutLinks(Path.of(named.get())));
+                Optional<MountTable.Mount> below = MountTable.read().under(source);
+                admit(source, below.map(MountTable.Mount::place).orElse(Path.of("/")));
+                hasLocalData |= VolumeUse.boundData(mount).isPresent()
+                        && below.filter(found -> LOCAL.contains(found.type())).isPresent();
+            }
         }
+        return hasLocalData;
     }
 
-    private void admit(Path source) throws IOException {
-        if (VOLATILE.stream().anyMatch(source::startsWith) || source.startsWith(directory.resolveSibling(""))) {
+    /// A volume that exists keeps its own, whatever the mount says.
+    private Map<String, String> options(ContainerSpec.Mount mount) throws IOException {
+        Optional<Volumes.Volume> existing =
+                mount.type().equals("volume") ? volumes.find(mount.source()) : Optional.empty();
+        return existing.map(Volumes.Volume::options).orElse(VolumeUse.driverOptions(mount));
+    }
+
+    private void admit(Path source, Path mountPoint) throws IOException {
+        if (VOLATILE.stream().anyMatch(source::startsWith) || source.startsWith(volumes.dataRoot())) {
             return;
         }
-        Path mountPoint = MountTable.read().under(source).map(MountTable.Mount::place).orElse(Path.of("/"));
         for (Path above = source; above != null && !above.equals(mountPoint); above = above.getParent()) {
             if (Files.exists(note(above))) {
                 throw ContainersException.invalid(
@@ -59,10 +75,14 @@ public record KnownMounts(Path directory) {
     /// The path's last parts may be missing.
     private static Path withoutLinks(Path path) throws IOException {
         Path parent = path.getParent();
-        return parent == null || Files.exists(path) ? path.toRealPath() : withoutLinks(parent).resolve(path.getFileName()).normalize();
+        return parent == null || Files.exists(path)
+                ? path.toRealPath()
+                : withoutLinks(parent).resolve(path.getFileName()).normalize();
     }
 
     private Path note(Path mountPoint) {
-        return directory.resolve(Hashes.hex(mountPoint.toString()).substring(0, 16));
+        return volumes.dataRoot()
+                .resolve("mount-points")
+                .resolve(Hashes.hex(mountPoint.toString()).substring(0, 16));
     }
 }

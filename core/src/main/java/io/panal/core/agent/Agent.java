@@ -51,8 +51,17 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Ordered(String of, Assignments orders) -> obey(of, orders, now);
             case AgentEvent.Connected(String of, long made) -> acknowledge(of, made);
             case AgentEvent.Dismissed _ -> dismiss(now);
-            case AgentEvent.Prepared(Id<Task> id, String container, List<PortConfig> ports, String digest) ->
-                arrive(id, LocalTask.Phase.PREPARING, local(id).prepared(container, ports, digest), now);
+            case AgentEvent.Prepared(
+                    Id<Task> id,
+                    String container,
+                    List<PortConfig> ports,
+                    String digest,
+                    boolean hasLocalData) ->
+                arrive(
+                        id,
+                        LocalTask.Phase.PREPARING,
+                        local(id).prepared(container, ports, new LocalTask.Facts(digest, hasLocalData)),
+                        now);
             case AgentEvent.Started(Id<Task> id, long pid) ->
                 arrive(
                         id,
@@ -315,7 +324,12 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     private LocalTask stopped(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
         ContainerSpec container = order.spec().containerSpec().orElseThrow();
-        effects.add(new AgentEffect.Stop(id, task.containerId(), container.stopSignal(), container.grace(), order.desired() == TaskState.REMOVE));
+        effects.add(new AgentEffect.Stop(
+                id,
+                task.containerId(),
+                container.stopSignal(),
+                container.grace(),
+                order.desired() == TaskState.REMOVE));
         return task.in(stopping);
     }
 

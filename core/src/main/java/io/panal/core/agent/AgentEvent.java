@@ -28,14 +28,15 @@ public sealed interface AgentEvent {
     ///
     /// @param ports of this node that lead only to this task, with their numbers
     /// @param imageDigest of the image that a tag has meant; empty if the task's spec has a digest
-    record Prepared(Id<Task> task, String containerId, List<PortConfig> ports, String imageDigest)
+    /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of this node
+    record Prepared(Id<Task> task, String containerId, List<PortConfig> ports, String imageDigest, boolean hasLocalData)
             implements AgentEvent {
         public Prepared {
             ports = List.copyOf(ports);
         }
 
         public Prepared(Id<Task> task, String containerId, List<PortConfig> ports) {
-            this(task, containerId, ports, "");
+            this(task, containerId, ports, "", false);
         }
     }
 

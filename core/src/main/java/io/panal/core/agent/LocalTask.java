@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param order empty for a container that was found at the start and is not in any orders yet
 /// @param containerId empty before the container is created
 /// @param ports of the node that lead only to this task, with their numbers; empty before the task is prepared
-/// @param imageDigest as in [AgentEvent.Prepared]; empty for a container that was found at the start
+/// @param facts as in [AgentEvent.Prepared]; empty for a container that was found at the start
 /// @param status the state for the leader; empty until there is something to report
 /// @param checkOutput of the health check that made it unhealthy; otherwise empty
 record LocalTask(
@@ -21,7 +21,7 @@ record LocalTask(
         String containerId,
         long pid,
         List<PortConfig> ports,
-        String imageDigest,
+        Facts facts,
         Optional<TaskStatus> status,
         String checkOutput) {
 
@@ -47,8 +47,12 @@ record LocalTask(
         }
     }
 
+    record Facts(String imageDigest, boolean hasLocalData) {
+        static final Facts NONE = new Facts("", false);
+    }
+
     static final LocalTask UNKNOWN =
-            new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), "", Optional.empty(), "");
+            new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Facts.NONE, Optional.empty(), "");
 
     static LocalTask found(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {
@@ -59,31 +63,38 @@ record LocalTask(
             case EXITED, OUT_OF_MEMORY, ENDED_WITH_HOST -> Phase.ENDED;
         };
         return new LocalTask(
-                Optional.empty(), phase, found.containerId(), found.pid(), found.ports(), "", Optional.empty(), "");
+                Optional.empty(),
+                phase,
+                found.containerId(),
+                found.pid(),
+                found.ports(),
+                Facts.NONE,
+                Optional.empty(),
+                "");
     }
 
     LocalTask ordered(Assignment next) {
-        return new LocalTask(Optional.of(next), phase, containerId, pid, ports, imageDigest, status, checkOutput);
+        return new LocalTask(Optional.of(next), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
     LocalTask unordered() {
-        return new LocalTask(Optional.empty(), phase, containerId, pid, ports, imageDigest, status, checkOutput);
+        return new LocalTask(Optional.empty(), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
     LocalTask in(Phase next) {
-        return new LocalTask(order, next, containerId, pid, ports, imageDigest, status, checkOutput);
+        return new LocalTask(order, next, containerId, pid, ports, facts, status, checkOutput);
     }
 
-    LocalTask prepared(String container, List<PortConfig> published, String digest) {
-        return new LocalTask(order, Phase.PREPARED, container, 0, published, digest, status, checkOutput);
+    LocalTask prepared(String container, List<PortConfig> published, Facts found) {
+        return new LocalTask(order, Phase.PREPARED, container, 0, published, found, status, checkOutput);
     }
 
     LocalTask in(Phase next, String container, long process) {
-        return new LocalTask(order, next, container, process, ports, imageDigest, status, checkOutput);
+        return new LocalTask(order, next, container, process, ports, facts, status, checkOutput);
     }
 
     LocalTask foundUnhealthy(String output) {
-        return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, imageDigest, status, output);
+        return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, facts, status, output);
     }
 
     /// A reported state never goes back, and never changes after the task's end.
@@ -94,12 +105,13 @@ record LocalTask(
         }
         TaskStatus told = TaskStatus.of(now, state, message).because(err);
         if (!containerId.isEmpty()) {
-            told = told.inContainer(new TaskStatus.ContainerStatus(containerId, pid, exitCode, imageDigest));
+            told = told.inContainer(new TaskStatus.ContainerStatus(
+                    containerId, pid, exitCode, facts.imageDigest(), facts.hasLocalData()));
         }
         if (state == TaskState.RUNNING && !ports.isEmpty()) {
             told = told.publishing(ports);
         }
-        return new LocalTask(order, phase, containerId, pid, ports, imageDigest, Optional.of(told), checkOutput);
+        return new LocalTask(order, phase, containerId, pid, ports, facts, Optional.of(told), checkOutput);
     }
 
     /// Reports the process of a task that is still starting: services that depend on its start wait for this.
@@ -107,8 +119,7 @@ record LocalTask(
         boolean isUntold = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
         return (isUntold
-                        ? new LocalTask(
-                                order, phase, containerId, pid, ports, imageDigest, Optional.empty(), checkOutput)
+                        ? new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
                         : this)
                 .told(now, TaskState.STARTING, "starting", "", 0);
     }

@@ -38,7 +38,8 @@ public record Report(Id<Task> task, TaskStatus status) {
                         Printable.lines(container.containerId(), ID_CHARACTERS_MAX),
                         container.pid(),
                         container.exitCode(),
-                        Printable.lines(container.imageDigest(), DIGEST_CHARACTERS_MAX)))
+                        Printable.lines(container.imageDigest(), DIGEST_CHARACTERS_MAX),
+                        container.hasLocalData()))
                 .map(status::inContainer)
                 .orElse(status);
     }

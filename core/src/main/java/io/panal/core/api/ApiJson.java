@@ -162,6 +162,7 @@ public final class ApiJson {
         omitNoPorts(node.path("Status"));
         if (node.path("Status").path("ContainerStatus") instanceof ObjectNode container) {
             container.remove("ImageDigest");
+            container.remove("HasLocalData");
         }
         node.put("DesiredState", task.desiredState().word());
         if (task.isWanted() && task.pace().crashes() > 1) {

@@ -24,21 +24,27 @@ public record TaskStatus(
 
     /// @param exitCode 0 while the container is running
     /// @param imageDigest of the container's image; empty if the task's spec has it. Clients do not see it
+    /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of its node
     public record ContainerStatus(
             String containerId,
             long pid,
             int exitCode,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) String imageDigest) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String imageDigest,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLocalData) {
         public ContainerStatus {
             containerId = containerId == null ? "" : containerId;
         }
 
         public ContainerStatus(String containerId, long pid, int exitCode) {
-            this(containerId, pid, exitCode, "");
+            this(containerId, pid, exitCode, "", false);
         }
 
         public ContainerStatus withImageDigest(String digest) {
-            return new ContainerStatus(containerId, pid, exitCode, digest);
+            return new ContainerStatus(containerId, pid, exitCode, digest, hasLocalData);
+        }
+
+        public ContainerStatus withLocalData(boolean has) {
+            return new ContainerStatus(containerId, pid, exitCode, imageDigest, has);
         }
     }
 
@@ -84,6 +90,11 @@ public record TaskStatus(
     /// As in [ContainerStatus]; empty without a container.
     public String imageDigest() {
         return containerStatus.map(ContainerStatus::imageDigest).orElse("");
+    }
+
+    /// As in [ContainerStatus].
+    public boolean hasLocalData() {
+        return containerStatus.filter(ContainerStatus::hasLocalData).isPresent();
     }
 
     /// Whether the container's process has been started. In the state `starting`, that may still fail.

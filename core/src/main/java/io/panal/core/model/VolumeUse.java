@@ -80,11 +80,24 @@ public record VolumeUse(
     /// Says which volumes get other driver options in vain. Each sentence continues "service NAME ...".
     ///
     /// @param former the options by the volumes' names
-    public static List<String> reconfigured(Map<String, Map<String, String>> former, Map<String, Map<String, String>> next) {
+    public static List<String> reconfigured(
+            Map<String, Map<String, String>> former, Map<String, Map<String, String>> next) {
         return former.entrySet().stream()
-                .filter(was -> !was.getKey().isEmpty() && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
-                .map(was -> "keeps the former driver_opts of volume %s on each node that has it: give the volume another name".formatted(was.getKey()))
+                .filter(was -> !was.getKey().isEmpty()
+                        && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
+                .map(was ->
+                        "keeps the former driver_opts of volume %s on each node that has it: give the volume another name"
+                                .formatted(was.getKey()))
                 .toList();
+    }
+
+    /// The host's directory in which a volume with `o: bind` keeps a task's data, unless [#PIN] lets the task leave it.
+    public static Optional<String> boundData(ContainerSpec.Mount mount) {
+        boolean isKept = !mount.readOnly()
+                && mount.volumeOptions()
+                        .filter(options -> allowsPinning(options.labels()))
+                        .isPresent();
+        return isKept ? boundPath(driverOptions(mount)) : Optional.empty();
     }
 
     /// Empty for a mount without any.

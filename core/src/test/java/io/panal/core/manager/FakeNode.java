@@ -85,7 +85,8 @@ final class FakeNode {
                     status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0));
                 }
                 if (state == TaskState.RUNNING && !imageDigest.isEmpty()) {
-                    status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0, imageDigest));
+                    status = status.inContainer(
+                            new TaskStatus.ContainerStatus("container", 7, 0).withImageDigest(imageDigest));
                 }
                 tasks.put(assignment.task(), status);
                 reports.add(new Report(assignment.task(), status));

@@ -74,11 +74,9 @@ public final class ContainerVolumes {
         return volumes.dataRoot();
     }
 
-    /// @throws IOException if a task would find its files missing, or wait for them for ever
-    public void requireMounted(List<ContainerSpec.Mount> mounts) throws IOException {
-        for (ContainerSpec.Mount mount : mounts) {
-            new KnownMounts(dataRoot().resolve("mount-points")).admit(mount);
-        }
+    /// See [KnownMounts#admit].
+    public boolean requireMounted(List<ContainerSpec.Mount> mounts) throws IOException {
+        return new KnownMounts(volumes).admit(mounts);
     }
 
     /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:

@@ -178,13 +178,7 @@ public final class TaskWork implements AutoCloseable {
             case ContainerState.Running running ->
                 new AgentEvent.FoundTask(task, container.id(), condition(container), running.pid(), 0, ports);
             case ContainerState.Exited exited ->
-                new AgentEvent.FoundTask(
-                        task,
-                        container.id(),
-condition(exited),
-                        0,
-                        exited.code(),
-                        ports);
+                new AgentEvent.FoundTask(task, container.id(), condition(exited), 0, exited.code(), ports);
         };
     }
 
@@ -192,7 +186,9 @@ condition(exited),
         if (exited.withHost()) {
             return AgentEvent.FoundTask.Condition.ENDED_WITH_HOST;
         }
-        return exited.outOfMemory() ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY : AgentEvent.FoundTask.Condition.EXITED;
+        return exited.outOfMemory()
+                ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY
+                : AgentEvent.FoundTask.Condition.EXITED;
     }
 
     private static AgentEvent.FoundTask.Condition condition(Container running) {
@@ -278,7 +274,11 @@ condition(exited),
                 }
             }
             // Before it takes its turn, so that a silent mount delays no other task.
-            mounted.requireMounted(TaskRequests.of(order, here.node(), here.description().get()).hostConfig().files().mounts());
+            boolean hasLocalData = mounted.requireMounted(
+                    TaskRequests.of(order, here.node(), here.description().get())
+                            .hostConfig()
+                            .files()
+                            .mounts());
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);
@@ -288,7 +288,7 @@ condition(exited),
                 String digest = isPinned
                         ? ""
                         : containers.find(container).map(Container::image).orElse("");
-                agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest));
+                agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest, hasLocalData));
             } finally {
                 runtime.leave();
             }
@@ -454,7 +454,9 @@ condition(exited),
     }
 
     private Duration drain(String container, Duration grace) {
-        return containers.find(container).flatMap(found -> found.plan().origin().task())
+        return containers
+                .find(container)
+                .flatMap(found -> found.plan().origin().task())
                 .map(owner -> network.openRequests(owner).await(grace))
                 .orElse(grace);
     }

@@ -179,12 +179,13 @@ final class Inbox {
         });
     }
 
-    /// A node names a container's image only until its daemon restarts.
+    /// A node names a container's image and its local data only until its daemon restarts.
     private static TaskStatus withKnownImage(TaskStatus news, Task known) {
         String digest = known.status().imageDigest();
         return news.containerStatus()
-                .filter(_ -> !digest.isEmpty())
-                .map(container -> news.inContainer(container.withImageDigest(digest)))
+                .map(container -> digest.isEmpty() ? container : container.withImageDigest(digest))
+                .map(container -> known.status().hasLocalData() ? container.withLocalData(true) : container)
+                .map(news::inContainer)
                 .orElse(news);
     }
 

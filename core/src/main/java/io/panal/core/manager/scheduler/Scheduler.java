@@ -94,7 +94,7 @@ public final class Scheduler {
         for (Task task : tasks) {
             List<String> names = pinned.names(task, view);
             if (names.isEmpty()) {
-                free.add(task);
+                LocalData.of(task, view).ifPresentOrElse(data -> placeAt(data, task, need), () -> free.add(task));
             } else if (pinned.isUnbound(task, names, view)) {
                 unbound.add(task);
             } else if (turn.takes(task) && !pinned.place(task, need, () -> best(need))) {
@@ -107,6 +107,17 @@ public final class Scheduler {
             spread(unbound, need, (task, node) -> pinned.pinUnbound(task, node, view));
         }
         return free;
+    }
+
+    private void placeAt(LocalData data, Task task, Need need) {
+        if (!turn.takes(task)) {
+            return;
+        }
+        if (Candidate.of(data.node(), need, turn.view()).refusal(need).isEmpty()) {
+            turn.put(task.assignedTo(data.node().id(), turn.now()));
+        } else {
+            refuse(task, data.refusal());
+        }
     }
 
     private Optional<Id<Node>> best(Need need) {

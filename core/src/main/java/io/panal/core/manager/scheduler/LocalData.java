@@ -1,0 +1,49 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Keeps a service's only task on the node whose own disk has its volume with `o: bind`.
+///
+/// Only a node knows whether such a directory is shared, so the slot's earlier tasks tell.
+///
+/// @param paths the volumes' directories
+record LocalData(Node node, List<String> paths) {
+    /// @return empty if the task may run anywhere, also after its node was removed
+    static Optional<LocalData> of(Task task, View view) {
+        List<String> paths = paths(task, view);
+        if (paths.isEmpty()
+                || view.services()
+                        .find(task.serviceId())
+                        .filter(service -> service.spec().replicas() == 1)
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return view.tasksOf(task.serviceId()).stream()
+                .filter(earlier -> earlier.origin().slot() == task.origin().slot()
+                        && earlier.pace().runningSince().isPresent()
+                        && paths(earlier, view).stream().anyMatch(paths::contains))
+                .max(Comparator.comparing(earlier -> earlier.meta().createdAt()))
+                .filter(last -> last.status().hasLocalData())
+                .flatMap(Task::nodeId)
+                .flatMap(view.nodes()::find)
+                .map(node -> new LocalData(node, paths));
+    }
+
+    private static List<String> paths(Task task, View view) {
+        return view.revisionOf(task).spec().containerSpec().stream()
+                .flatMap(container -> container.mounts().stream())
+                .flatMap(mount -> VolumeUse.boundData(mount).stream())
+                .toList();
+    }
+
+    String refusal() {
+        return "its data in %s is on the disk of %s, which cannot take it now; the volume's label %s=false lets it start without"
+                .formatted(String.join(", ", paths), node.hostname(), VolumeUse.PIN);
+    }
+}
