@@ -1,0 +1,131 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Tasks whose files lie on their hosts: on shares that are missing or silent, and on local disks.
+class HostPathsIT extends OnApplicationSwarm {
+    @Test
+    void aMissingSourceIsCreatedOnlyIfTheFileAsksOrNamesTheNode() throws IOException {
+        deploy("""
+                services:
+                  db: {<<: *idle, volumes: ["/mnt/cephfs/db:/data"]}
+                  named: {<<: *idle, volumes: ["/srv/named:/data"], deploy: {placement: {constraints: [node.hostname==two]}}}
+                  asked: {<<: *idle, volumes: [{type: bind, source: /srv/asked, target: /data, bind: {create_host_path: true}}]}
+                """);
+
+        awaitRunning("s_named");
+        awaitRunning("s_asked");
+        awaitTask("s_db", "bind source path does not exist: /mnt/cephfs/db");
+        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "test ! -e /mnt/cephfs"));
+    }
+
+    @Test
+    void aShareThatIsNoLongerMountedDoesNotBecomeAnEmptyDirectory() throws IOException {
+        String mount = "mkdir -p /mnt/share/db && mount -t tmpfs share /mnt/share";
+        on("two", mount);
+        deploy(
+                "services: {db: {<<: *idle, volumes: ['/mnt/share/db:/data'], deploy: {placement: {constraints: [node.hostname==two]}}}}");
+        awaitRunning("s_db");
+
+        on("two", "umount /mnt/share");
+        swarm.panal("service update -d --force s_db");
+
+        awaitTask("s_db", "/mnt/share is not mounted");
+        on("two", "docker volume create -o type=none -o o=bind -o device=/mnt/share/db made");
+        swarm.panal(
+                "service create -d --name other --constraint node.hostname==two --mount src=made,dst=/data busybox sleep 9999");
+        awaitTask("other", "/mnt/share is not mounted");
+        on("two", mount);
+        awaitRunning("s_db");
+    }
+
+    @Test
+    void aTaskWaitsForTheDiskThatItsVolumeBindsAndChangedOptionsGetAWarning() throws IOException {
+        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "mkdir /srv/rows"));
+        String file = """
+                services: {db: {<<: *idle, volumes: ["rows:/data"]}}
+                volumes: {rows: {driver_opts: {type: none, o: bind, device: /srv/rows}}}
+                """;
+        deploy(file);
+        String home = awaitRunning("s_db");
+        on("one", "docker exec s_db.1 touch /data/row");
+
+        swarm.panal("node update --availability drain " + home);
+        try {
+            awaitTask("s_db", "its data in /srv/rows is on the disk of " + home);
+        } finally {
+            swarm.panal("node update --availability active " + home);
+        }
+
+        assertThat(awaitRunning("s_db")).isEqualTo(home);
+        assertThat(on("one", "docker exec s_db.1 ls /data")).isEqualTo("row");
+        assertThat(deploy(file.replace("/srv/rows", "/srv/other")).said())
+                .contains("keeps the former driver_opts of volume s_rows");
+    }
+
+    @Test
+    void aStoppedFuseServerHoldsOnlyItsOwnTasksAndIsAProblem() throws IOException {
+        on(
+                "one",
+                "mkdir /srv/real /mnt/fuse; [ -e /dev/fuse ] || mknod /dev/fuse c 10 229; bindfs /srv/real /mnt/fuse");
+        deploy("""
+                x-here: &here {placement: {constraints: [node.hostname==one]}}
+                services:
+                  bind: {<<: *idle, volumes: ["/mnt/fuse:/data"], deploy: *here}
+                  volume: {<<: *idle, volumes: ["fuse:/data"], deploy: *here}
+                volumes: {fuse: {driver_opts: {type: none, o: bind, device: /mnt/fuse}}}
+                """);
+        awaitRunning("s_bind");
+        awaitRunning("s_volume");
+
+        on("one", "pkill -STOP -x bindfs");
+        try {
+            Eventually.asserted(() -> assertThat(swarm.place()
+                            .inside("one", "timeout 60 panal doctor")
+                            .said())
+                    .contains("the file system of /mnt/fuse does not answer"));
+            swarm.restartEachDaemon();
+            assertThat(on("one", "cat /var/log/panal.log")).doesNotContain("step=Adopt");
+            on("one", "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
+            assertThat(swarm.place()
+                            .inside("one", "timeout 60 docker run --rm -v s_fuse:/data busybox true")
+                            .said())
+                    .contains("does not answer");
+            for (String service : List.of("s_bind", "s_volume")) {
+                swarm.panal("service update -d --force --replicas 10 " + service);
+                awaitTask(service, "the file system of /mnt/fuse does not answer");
+            }
+            swarm.panal("service create -d --name other --constraint node.hostname==one busybox sleep 9999");
+            awaitRunning("other");
+            assertThat(swarm.panal("node ls")).doesNotContain("Down");
+            swarm.panal("service scale -d s_bind=1 s_volume=1");
+        } finally {
+            on("one", "pkill -CONT -x bindfs");
+        }
+        awaitRunning("s_bind");
+        awaitRunning("s_volume");
+    }
+
+    @Test
+    void anImagesVolumeBelowAMountExistsWithItsFiles() throws IOException {
+        on("one", """
+                printf 'FROM busybox\\nRUN mkdir -p /store/seed && touch /store/seed/file && chown 7 /store/seed\\nVOLUME /store/rows /store/seed' |
+                    DOCKER_BUILDKIT=0 docker build -q -t store - && docker run --rm -v s_store:/store busybox touch /store/older
+                """);
+        deploy("""
+                services: {db: {<<: *idle, image: store, volumes: ["store:/store"], deploy: {placement: {constraints: [node.hostname==one]}}}}
+                volumes: {store: {}}
+                """);
+        awaitRunning("s_db");
+
+        on("one", "docker exec s_db.1 touch /store/rows/row");
+
+        assertThat(on("one", "docker run --rm -v s_store:/store busybox find /store -type f -o -user 7")
+                        .lines())
+                .containsExactlyInAnyOrder("/store/older", "/store/rows/row", "/store/seed", "/store/seed/file");
+    }
+}

@@ -1,0 +1,60 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+
+/// A swarm with the image busybox for the tests of one class, each of which deploys the stack `s`.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class OnApplicationSwarm {
+    ApplicationSwarm swarm;
+
+    @BeforeAll
+    void makeSwarm() throws IOException {
+        swarm = ApplicationSwarm.make("library/busybox");
+    }
+
+    @AfterEach
+    void removeServices() {
+        swarm.panal("service ls -q").lines().forEach(id -> swarm.panal("service rm " + id));
+    }
+
+    @AfterAll
+    void removeSwarm() {
+        swarm.close();
+    }
+
+    /// Returns before the tasks run. In the file, `<<: *idle` makes a service that only waits.
+    Ran deploy(String text) throws IOException {
+        String idle = "x-idle: &idle {image: busybox, command: [sh, -c, 'trap \"exit 0\" TERM; sleep 9999 & wait']}\n";
+        Path file = Files.writeString(swarm.place().storage().resolve("compose.yaml"), idle + text);
+        Ran ran = swarm.place().panal("one", "stack", "deploy", "--detach", "-c", file.toString(), "s");
+        ran.must();
+        return ran;
+    }
+
+    String on(String machine, String script) {
+        return swarm.place().inside(machine, script).must();
+    }
+
+    /// @return the node of its only task
+    String awaitRunning(String service) {
+        Eventually.asserted(() ->
+                assertThat(swarm.nodesOf(service)).as(() -> tasks(service)).hasSize(1));
+        return swarm.nodesOf(service).getFirst();
+    }
+
+    void awaitTask(String service, String words) {
+        Eventually.asserted(() -> assertThat(tasks(service)).contains(words));
+    }
+
+    String tasks(String service) {
+        return swarm.panal("service ps --no-trunc " + service);
+    }
+}
