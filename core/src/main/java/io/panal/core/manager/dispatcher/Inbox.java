@@ -11,6 +11,8 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -171,12 +173,33 @@ final class Inbox {
                 .filter(own -> own.nodeId().filter(node::equals).isPresent() && own.isAssigned());
         task.ifPresent(known -> {
             TaskStatus news = withKnownImage(ofOrderedPorts(report.status(), known, tasks.before()), known);
-            Task seen = known.seen(inOurTime(news, known, turn.now()));
+            Task seen = known.seen(inOurTime(failedIfFinal(news, known, tasks.before()), known, turn.now()));
             if (!isSame(seen.status(), known.status())) {
                 tasks.changed().put(seen.id(), seen);
                 turn.put(seen);
             }
         });
+    }
+
+    /// A wanted task is shut down only with its host. If it may not be repeated, its work has failed; otherwise a
+    /// global service or job would take its node for one without a task.
+    private static TaskStatus failedIfFinal(TaskStatus news, Task task, View view) {
+        boolean isFinal = news.state() == TaskState.SHUTDOWN
+                && task.isWanted()
+                && view.revisionOf(task)
+                        .spec()
+                        .restart()
+                        .condition()
+                        .equals(Optional.of(TaskSpec.RestartPolicy.Condition.NONE));
+        return isFinal
+                ? new TaskStatus(
+                        news.timestamp(),
+                        TaskState.FAILED,
+                        "started",
+                        news.message(),
+                        news.containerStatus(),
+                        news.portStatus())
+                : news;
     }
 
     /// A node names a container's image and its local data only until its daemon restarts.
