@@ -197,7 +197,8 @@ record HaproxyFiles(Path directory) {
         static final String SCRIPT_NAME = "routes.lua";
         static final String TEXT = read("haproxy.cfg")
                 .replace("@LAST_STEPS@", read("last-steps.cfg"))
-                .replace("@GZIP@", read("gzip.cfg"));
+                .replace("@GZIP@", read("gzip.cfg"))
+                .replace("@DETOUR@", read("detour.cfg"));
         static final String SCRIPT = read(SCRIPT_NAME);
         static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
 

@@ -481,6 +481,8 @@ class GuardsTest {
         assertThat(status(protocol + " https://a.test/drop")).isEqualTo("502");
 
         assertThat(run("curl -s 127.0.0.1:8080/drops")).asInt().isEqualTo(before + 1);
+        assertThat(curl(protocol + " https://a.test/")).doesNotContain("x-panal");
+        await(() -> run("cat %s/log/access".formatted(place)).matches("(?s).*/drop\" (unix:)?127.0.0.1 .*"));
     }
 
     @ParameterizedTest
