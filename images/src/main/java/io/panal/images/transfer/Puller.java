@@ -158,7 +158,10 @@ public final class Puller {
             return new Pull(order, origin, one).run();
         } catch (RegistryException failure) {
             Optional<Substitutes.Substitute> found = substitute(order, failure, one);
-            if (found.isPresent()) {
+            // An image that the user has loaded or pulled under this name must not give way to a stand-in.
+            if (found.isPresent()
+                    && sink.current(order.name).stream()
+                            .allMatch(found.get().manifest().digest()::equals)) {
                 return take(order, found.get(), one);
             }
             throw failure.whenPulling(order.name);

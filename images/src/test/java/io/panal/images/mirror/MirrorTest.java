@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -124,6 +125,26 @@ class MirrorTest {
                     .hasMessage("disk full");
         }
         assertThat(lines).hasSizeGreaterThan(1).allMatch(line -> line.matches(".*packing .*progressDetail.*"));
+    }
+
+    @Test
+    void aMadeImageNeverReplacesTheUsersOwn() throws IOException {
+        var made = new MemoryContent();
+        var standIn = SampleImage.in(made, 1, MediaType.OCI_LAYER_GZIP, 10).descriptor();
+        var store = new MemoryContent();
+        var loaded = SampleImage.in(store, 2, MediaType.OCI_LAYER_GZIP, 10)
+                .descriptor()
+                .digest();
+        var order = new Puller.Order(name("127.0.0.1:1/postgres"), RegistryCredentials.anonymous());
+        try (RegistryClient client = new RegistryClient("panal-test")) {
+            var puller =
+                    new Puller(client, store, (_, _) -> Optional.of(new Substitutes.Substitute(made, standIn, "made")));
+            assertThat(puller.pull(order, _ -> {})).isEqualTo(puller.pull(order, _ -> {}));
+            store.names.put(order.name(), loaded);
+
+            assertThatThrownBy(() -> puller.pull(order, _ -> {})).hasMessageContaining("connection refused");
+        }
+        assertThat(store.names).containsEntry(order.name(), loaded);
     }
 
     /// A failed download is tried again, and the client gets an answer in the meantime.
