@@ -252,6 +252,17 @@ class RestartTest {
     }
 
     @Test
+    void aCommandThatSucceedsKeepsItsPeriod() {
+        FakeCluster cluster = FakeCluster.of(0);
+        Id<Service> web = cluster.create(withTask("web", "done:1", "\"RestartPolicy\": {\"Delay\": 5000000000}"));
+        Map<Integer, Long> delays = delays(cluster, web);
+
+        cluster.advance(Duration.ofSeconds(70));
+
+        assertThat(delays.values()).hasSizeGreaterThan(10).containsOnly(5000L);
+    }
+
+    @Test
     void anUpdateEndsTheBackoffAtOnce() {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Service> web = cluster.create(replicated("web", 1, "bad:1"));

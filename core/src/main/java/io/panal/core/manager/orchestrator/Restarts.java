@@ -99,7 +99,8 @@ final class Restarts {
         }
         int crashes = crashes(service, lost);
         // The delay applies only after a failure. A task that lost its node has not failed.
-        Instant start = hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), crashes)) : turn.now();
+        Instant start =
+                hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes)) : turn.now();
         Task replacement = Tasks.inSlot(turn, service, slot.key(), TaskState.READY)
                 .startingAfter(start)
                 .restartedAt(history(service, lost), crashes);
@@ -118,6 +119,12 @@ final class Restarts {
             return 0;
         }
         return lost.pace().crashes() + (hasFailed(lost) ? 1 : 0);
+    }
+
+    /// People repeat a command by a restart delay, and rely on its period.
+    private boolean isPeriodic(Task ended) {
+        return ended.status().state() == TaskState.COMPLETE
+                && policyOf(ended).delay().orElse(DEFAULT_DELAY).toSeconds() >= 1;
     }
 
     /// The policy's delay, or the backoff if that is longer. A policy that counts attempts in a window gets no
