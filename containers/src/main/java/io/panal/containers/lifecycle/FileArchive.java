@@ -115,6 +115,10 @@ public final class FileArchive {
     private static void write(TarWriter tar, Path tree, String name, boolean links) throws IOException {
         String top = FileNames.text(tree);
         Map<List<Long>, String> firstNames = new HashMap<>();
+        long device;
+        try (FileHandle root = FileHandle.of(bytes(tree))) {
+            device = root.inode().device();
+        }
         FileTrees.walk(bytes(tree), (path, file) -> {
             String below = path.length == 0 ? "" : "/" + FileNames.text(path);
             String called = name.isEmpty() || name.equals("/") ? name + FileNames.text(path) : name + below;
@@ -134,7 +138,10 @@ public final class FileArchive {
                     tar.add(entry, content);
                 }
             }
-            return true;
+            // Docker's copy of a running container's root has nothing of the kernel's file systems either.
+            boolean isOfKernel = tree.normalize().getParent() == null
+                    && List.of("/proc", "/sys", "/dev").contains(below);
+            return !isOfKernel || inode.device() == device;
         });
     }
 

@@ -55,6 +55,19 @@ class CopyTest extends OnOneEngine {
     }
 
     @Test
+    void theRootOfARunningContainerIsCopiedWithoutTheKernelsFiles() throws Exception {
+        docker("run", "-d", "--name", "whole", "busybox", "sleep", "999");
+        docker("exec", "whole", "touch", "/zebra");
+
+        assertThat(docker("cp", "-q", "whole:/", directory.resolve("all").toString()))
+                .isEmpty();
+
+        assertThat(directory.resolve("all/zebra")).exists();
+        assertThat(directory.resolve("all/proc")).isEmptyDirectory();
+        docker("rm", "-f", "whole");
+    }
+
+    @Test
     void anExportOfARunningContainerHasItsFilesButNotItsVolumes() throws Exception {
         docker("run", "-d", "--name", "exported", "-v", "/data", "busybox", "sleep", "999");
         docker("exec", "exported", "touch", "/own-file", "/data/of-volume");
