@@ -117,8 +117,12 @@ public final class ParsedResponse extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
+    /// Counts the next chunk too: a log has one for each line, and a relay flushes whenever nothing is available.
     @Override
     public int available() {
+        if (decoder.inboundMessages().peek() instanceof HttpContent next) {
+            return waiting.remaining() + next.content().readableBytes();
+        }
         return waiting.remaining();
     }
 
