@@ -93,6 +93,16 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
+    void eachLineOfAnotherNodesLogIsOneChunk() {
+        String raw = on("one", """
+                docker service create -q --name far --constraint node.hostname==two busybox sh -c 'seq 101 130; exec sleep 1d' >&2
+                curl -s --raw --unix-socket /var/run/docker.sock 'http://x/containers/far.1/logs?stdout=1' | tr -cd '0-9a-f'
+                """);
+
+        assertThat(raw).containsPattern("(c1[0-3][0-9]){30}0");
+    }
+
+    @Test
     void aTaskThatLogsSteadilyGoesOnWhileItsDaemonIsAway() {
         on("two", """
                 docker run -d --name steady -v /srv/steady:/out busybox sh -c 'for n in $(seq 999); do printf "%1999s\\n" $n; touch /out/$n; sleep 0.1; done'

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -99,6 +100,8 @@ record RelayedAnswer(ParsedResponse response, String action) {
         }
         if (type().isEmpty()) {
             client.respondEmpty(200);
+        } else if (type().equals(LogFrames.MULTIPLEXED)) {
+            copy(client.streamMessages(200, type()));
         } else {
             copy(client.stream(200, type()));
         }
@@ -130,12 +133,11 @@ record RelayedAnswer(ParsedResponse response, String action) {
         if (length < 0 || length > MOST_FRAME_BYTES) {
             throw new IOException("it sent a frame of %s bytes".formatted(Integer.toUnsignedString(length)));
         }
-        byte[] content = new byte[length];
-        if (node.readNBytes(content, 0, length) < length) {
+        byte[] frame = Arrays.copyOf(header, HEADER_BYTES + length);
+        if (node.readNBytes(frame, HEADER_BYTES, length) < length) {
             throw new EOFException("its answer ended within a frame");
         }
-        client.write(header);
-        client.write(content);
+        client.write(frame);
         return true;
     }
 }
