@@ -8,7 +8,7 @@ import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.VolumeSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -186,7 +186,8 @@ class StackVolumesTest {
     }
 
     private String repository() {
-        String data = VolumeSettings.secret(VolumeSettings.of(volume()).repository(), volume().labels(), swarm.view())
+        String data = swarm.view()
+                .secretOfLabel(VolumeSettings.of(volume()).repository(), volume().labels())
                 .orElseThrow()
                 .spec()
                 .data();

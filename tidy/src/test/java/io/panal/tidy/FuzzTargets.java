@@ -16,6 +16,7 @@ import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Ipv6Subnet;
+import io.panal.core.model.Label;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.RouteResolver;
@@ -231,7 +232,7 @@ public final class FuzzTargets {
                 .forEach(pair -> labels.put(prefix + pair[0], pair[pair.length - 1]));
         ServiceSpec spec = Codec.JSON.bind(
                 Codec.JSON.tree(Map.of("Name", "a", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
-        return RouteResolver.among(List.of(spec), new HttpsSettings(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")))
+        return RouteResolver.among(List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
                 .resolve(spec, List.of());
     }
 }

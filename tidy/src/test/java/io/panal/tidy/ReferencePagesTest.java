@@ -7,6 +7,10 @@ import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Subcommand;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
+import io.panal.core.model.Settings;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
+import io.panal.core.setting.ValueType;
 import io.panal.http.metrics.Metric;
 import io.panal.program.Main;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +21,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,25 +55,38 @@ class ReferencePagesTest {
 
     @Test
     void labels() throws IOException {
-        String ofServices =
-                "These labels belong to a service: under `deploy.labels`, or in `docker service create --label`.";
-        String ofVolumes =
-                "These labels belong to a volume in a compose file, or in `--mount ...,volume-label=KEY=VALUE`.\n"
-                        + "`docker volume create` refuses them.";
         String page = """
                 # Labels
 
                 Panal's own features are labels, so that the stock `docker` client can set them and keeps them. The leader
-                refuses an unknown label or a wrong value.
-                """
-                + labels("Routes", ofServices, "https.*")
-                + labels("Scaling", ofServices, "scale\\..*")
-                + labels("Volumes", ofVolumes, "volume\\..*")
-                + labels("Backups", ofVolumes, "backup\\..*")
-                + labels("Start order, hooks, schedules and hosts", ofServices, "(?!https)[^.]*");
+                refuses a label that begins with `io.panal.` and is unknown, in the wrong place, or has a wrong value. It also
+                refuses two services that give one volume labels which contradict each other. A stored label that it cannot
+                read is [a problem](problems.md#labels). `x-panal` in a compose file has no effect; `panal stack deploy` warns.
 
-        assertThat(Label.values()).allSatisfy(label -> assertThat(page).contains("### " + label.key() + "\n"));
+                [compose.schema.json](compose.schema.json) is a JSON Schema for these labels. Save it beside your compose file,
+                and begin that file with the following line. An editor with the YAML language server then completes the labels,
+                and marks wrong ones. Rules about several labels are checked only by `panal stack config` and the leader.
+
+                ```yaml
+                # yaml-language-server: $schema=compose.schema.json
+                ```
+                """
+                + labels("Routes", LabelPlace.SERVICE, "https.*")
+                + labels("Scaling", LabelPlace.SERVICE, "scale.*")
+                + labels("Volumes", LabelPlace.VOLUME, "(?!backup).*")
+                + labels("Backups", LabelPlace.VOLUME, "backup.*")
+                + labels("Start order, hooks, schedules and hosts", LabelPlace.SERVICE, "(?!https|scale).*")
+                + labels("The swarm", LabelPlace.SWARM, ".*")
+                + labels("Secrets", LabelPlace.SECRET, ".*")
+                + labels("Configs", LabelPlace.CONFIG, ".*");
+
+        assertThat(Settings.ALL).allSatisfy(label -> assertThat(page).contains("### " + label.key() + "\n"));
         compare("labels", page);
+    }
+
+    @Test
+    void schema() throws IOException {
+        compareFile("compose.schema.json", LabelSchema.of(ReferencePagesTest::text));
     }
 
     @Test
@@ -111,8 +129,11 @@ class ReferencePagesTest {
     }
 
     private static void compare(String name, String text) throws IOException {
-        Path page = Sources.ROOT.resolve("docs/reference/" + name + ".md");
-        String made = text + "\n<!-- ReferencePagesTest makes this page from the code. -->\n";
+        compareFile(name + ".md", text + "\n<!-- ReferencePagesTest makes this page from the code. -->\n");
+    }
+
+    private static void compareFile(String name, String made) throws IOException {
+        Path page = Sources.ROOT.resolve("docs/reference/" + name);
         if (Boolean.getBoolean("panal.rewrite")) {
             Files.writeString(page, made);
         }
@@ -146,12 +167,34 @@ class ReferencePagesTest {
         return Stream.concat(words.stream(), Stream.of(last)).toList();
     }
 
-    private static String labels(String heading, String place, String ending) {
-        return "\n## %s\n\n%s\n".formatted(heading, place)
-                + Stream.of(Label.values())
-                        .filter(label -> label.key().matches("io\\.panal\\." + ending))
-                        .map(label -> entry(label.key(), label))
+    private static String labels(String heading, LabelPlace place, String ending) {
+        return "\n## %s\n\nThese labels belong to %s.\n".formatted(heading, place.directions())
+                + Settings.ALL.stream()
+                        .filter(label -> label.places().getFirst() == place
+                                && label.key().matches("io\\.panal\\." + ending))
+                        .map(label -> "\n### %s\n\n%s\n%s".formatted(label, text(label), facts(label)))
                         .collect(Collectors.joining());
+    }
+
+    private static String text(Setting<?> label) {
+        String name = label.key().substring(Setting.PREFIX.length());
+        return comment(Label.class, "Setting<[^=]*=\\s+label\\(\\s*\"" + Pattern.quote(name) + "\"");
+    }
+
+    private static String facts(Setting<?> label) {
+        ValueType<?> type = label.type();
+        boolean needsExample =
+                !type.description().contains(type.example()) && !type.pattern().equals(ValueType.ANYTHING);
+        List<String> facts = new ArrayList<>();
+        facts.add("Value: " + type.description() + (needsExample ? ", such as `%s`".formatted(type.example()) : ""));
+        label.defaultValue()
+                .filter(value -> !value.text().isEmpty())
+                .ifPresent(value -> facts.add("Default: `%s`".formatted(value.text())));
+        label.prerequisite().ifPresent(other -> facts.add("Needs: `%s`".formatted(other)));
+        label.places().stream().skip(1).forEach(place -> facts.add("Also for: " + place.directions()));
+        facts.add("Set by: " + (label.setter() == Setting.Role.ADMIN ? "administrators" : "deployers")
+                + (label.isVisible() ? "; viewers see it" : ""));
+        return facts.stream().map("- %s\n"::formatted).collect(Collectors.joining());
     }
 
     private static String checks(Class<?> type) {
@@ -163,12 +206,17 @@ class ReferencePagesTest {
 
     /// A heading with the doc comment of a constant.
     private static String entry(String heading, Enum<?> constant) {
-        String type = constant.getDeclaringClass().getNestHost().getName();
+        return "\n### %s\n\n%s".formatted(heading, comment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
+    }
+
+    /// @param declaration a pattern for the code after the comment
+    private static String comment(Class<?> owner, String declaration) {
+        String type = owner.getNestHost().getName();
         Path source = Sources.ROOT.resolve(
                 "%s/src/main/java/%s.java".formatted(type.split("\\.")[2], type.replace('.', '/')));
-        Matcher comment = Pattern.compile("((?: +///.*\n)+) +" + constant.name() + "[(,;]")
-                .matcher(String.join("\n", Sources.lines(source)));
-        assertThat(comment.find()).as("%s has a doc comment", constant).isTrue();
-        return "\n### %s\n\n%s".formatted(heading, comment.group(1).replaceAll("(?m)^ +/// ?", ""));
+        Matcher comment =
+                Pattern.compile("((?: +///.*\n)+) +" + declaration).matcher(String.join("\n", Sources.lines(source)));
+        assertThat(comment.find()).as("%s has a doc comment", declaration).isTrue();
+        return comment.group(1).replaceAll("(?m)^ +/// ?", "");
     }
 }

@@ -12,11 +12,13 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TraefikMiddleware;
 import io.panal.core.route.RouteResolver;
+import io.panal.core.setting.LabelError;
 import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,9 +55,10 @@ final class RoutePreview implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, String> labels =
                 RouteSettings.changed(session.engine().get("/swarm").strings("Spec.Labels"), arguments);
-        labels.put(HttpsSettings.TRAEFIK_LABELS, "true");
+        labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
         var settings = new HttpsSettings(labels);
-        Optional<String> refusal = settings.refusal();
+        Optional<String> refusal =
+                settings.settings().errors().stream().map(LabelError::message).findFirst();
         if (refusal.isPresent()) {
             throw CommandFailure.because(refusal.get());
         }

@@ -9,6 +9,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -114,26 +115,26 @@ final class RouteSettings implements Subcommand.Action {
         BiConsumer<String, String> set =
                 (label, value) -> labels.compute(label, (_, _) -> value.isEmpty() ? null : value);
         if (arguments.has("directory")) {
-            set.accept(HttpsSettings.DIRECTORY, arguments.text("directory"));
+            set.accept(Label.HTTPS_DIRECTORY.key(), arguments.text("directory"));
             // The former directory's root must not vouch for this one.
-            if (!Objects.equals(labels.get(HttpsSettings.DIRECTORY), present.get(HttpsSettings.DIRECTORY))) {
-                labels.remove(HttpsSettings.DIRECTORY_CA);
+            if (!Objects.equals(labels.get(Label.HTTPS_DIRECTORY.key()), present.get(Label.HTTPS_DIRECTORY.key()))) {
+                labels.remove(Label.HTTPS_DIRECTORY_CA.key());
             }
         }
         if (arguments.has("directory-ca")) {
-            set.accept(HttpsSettings.DIRECTORY_CA, certificates(arguments.text("directory-ca")));
+            set.accept(Label.HTTPS_DIRECTORY_CA.key(), certificates(arguments.text("directory-ca")));
         }
         Map.of(
                         "email",
-                        HttpsSettings.EMAIL,
+                        Label.HTTPS_EMAIL.key(),
                         "eab",
-                        HttpsSettings.EAB,
+                        Label.HTTPS_EAB.key(),
                         "client-limit",
-                        HttpsSettings.CLIENT_LIMIT,
+                        Label.HTTPS_CLIENT_LIMIT.key(),
                         "traefik-entrypoints",
-                        HttpsSettings.TRAEFIK_ENTRY_POINTS,
+                        Label.HTTPS_TRAEFIK_ENTRYPOINTS.key(),
                         "trusted-proxies",
-                        HttpsSettings.TRUSTED_PROXIES)
+                        Label.HTTPS_TRUSTED_PROXIES.key())
                 .forEach((option, label) -> {
                     if (arguments.has(option)) {
                         set.accept(label, String.join(",", arguments.all(option)));
@@ -144,21 +145,21 @@ final class RouteSettings implements Subcommand.Action {
             if (parts.length < 2) {
                 throw arguments.invalid("dns", zone, "write ZONE=SECRET, or ZONE= to remove it");
             }
-            set.accept(HttpsSettings.DNS + parts[0].toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""), parts[1]);
+            set.accept(Label.HTTPS_DNS.keyFor(parts[0].toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")), parts[1]);
         }
         if (arguments.has("proxy-protocol")) {
-            set.accept(HttpsSettings.PROXY_PROTOCOL, arguments.isOn("proxy-protocol") ? "true" : "");
+            set.accept(Label.HTTPS_PROXY_PROTOCOL.key(), arguments.isOn("proxy-protocol") ? "true" : "");
         }
         if (arguments.has("accept-terms")) {
             set.accept(
-                    HttpsSettings.ACCEPTED,
+                    Label.HTTPS_ACCEPTED.key(),
                     arguments.isOn("accept-terms") ? new HttpsSettings(labels).directory() : "");
         }
         if (arguments.has("check-names")) {
-            set.accept(HttpsSettings.CHECK_NAMES, arguments.isOn("check-names") ? "" : "false");
+            set.accept(Label.HTTPS_CHECK_NAMES.key(), arguments.isOn("check-names") ? "" : "false");
         }
         if (arguments.has("traefik-labels")) {
-            set.accept(HttpsSettings.TRAEFIK_LABELS, arguments.isOn("traefik-labels") ? "true" : "");
+            set.accept(Label.HTTPS_TRAEFIK_LABELS.key(), arguments.isOn("traefik-labels") ? "true" : "");
         }
         return labels;
     }

@@ -7,7 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Convergence;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Label;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,12 +65,12 @@ final class ServiceScale implements Subcommand.Action {
     private static void scale(Session session, String reference, String count) throws CommandFailure, IOException {
         long replicas = replicas(count);
         JsonObject service = ServiceCommands.service(session.engine(), reference);
-        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)
+        if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())
                 && replicas > 0
                 && service.number("Spec.Mode.Replicated.Replicas") > 0) {
             throw CommandFailure.because(
                     "it scales by load: change its limits, as in `panal service update --label-add %s=%d %s`"
-                            .formatted(ScalePolicy.MIN, replicas, reference));
+                            .formatted(Label.SCALE_MIN, replicas, reference));
         }
         if (service.has("Spec.Mode.Replicated")) {
             service.tree("Spec.Mode.Replicated").put("Replicas", replicas);

@@ -13,7 +13,7 @@ import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.Reasons;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
-import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Label;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.util.List;
@@ -61,7 +61,7 @@ final class ServiceWhy implements Subcommand.Action {
         ProblemList.concerning(Set.of(service.text("ID")), engine).stream()
                 .filter(line -> !line.contains("`panal service why "))
                 .forEach(session.out()::println);
-        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
+        if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
             session.out().print(ScaleReport.of(engine.get("/panal/services/%s/scaling".formatted(service.text("ID")))));
         }
         return 0;

@@ -9,6 +9,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
+import io.panal.core.model.Label;
 import java.io.IOException;
 
 /// `swarm update`.
@@ -43,7 +44,7 @@ final class SwarmUpdate implements Subcommand.Action {
         boolean wasLocked = swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers");
         Settings.apply(arguments, swarm.tree("Spec"));
         if (arguments.has("allow")) {
-            swarm.tree("Spec").make("Labels").put("io.panal.allow", String.join(",", arguments.all("allow")));
+            swarm.tree("Spec").make("Labels").put(Label.ALLOW.key(), String.join(",", arguments.all("allow")));
         }
         Settings.send(session.engine(), swarm, Settings.Rotation.NOTHING);
         session.out().println("Swarm updated.");

@@ -10,7 +10,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.Label;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,7 +75,7 @@ public final class SwarmRecover {
         // A volume without a repository of its own comes back beside one that has one.
         for (JsonObject volume : engine.list("/panal/volumes").stream()
                 .filter(SwarmRecover::isLost)
-                .sorted(Comparator.comparing(own -> !own.strings("Labels").containsKey(VolumeSettings.REPOSITORY)))
+                .sorted(Comparator.comparing(own -> !own.strings("Labels").containsKey(Label.BACKUP_TO.key())))
                 .toList()) {
             try {
                 restore(volume).ifPresent(transfers::add);

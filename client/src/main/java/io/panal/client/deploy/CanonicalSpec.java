@@ -2,7 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
-import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Label;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +76,7 @@ final class CanonicalSpec {
         }
         absolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
         absolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
-        if (plain.strings("Labels").containsKey(ScalePolicy.MAX)) {
+        if (plain.strings("Labels").containsKey(Label.SCALE_MAX.key())) {
             plain.tree("Mode.Replicated").map().remove("Replicas");
         }
         JsonObject job = plain.tree("Mode.ReplicatedJob");

@@ -1,7 +1,7 @@
 package io.panal.client.deploy;
 
 import io.panal.client.json.JsonObject;
-import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.Label;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,9 +94,9 @@ record Changes(
     private void relabel(ObjectKind kind, JsonObject object, Map<String, String> wanted) {
         Map<String, String> own = object.strings("Spec.Labels");
         Map<String, String> labels = new HashMap<>(wanted);
-        String version = own.get(FileVersions.VERSION_OF);
+        String version = own.get(Label.VERSION_OF.key());
         if (version != null) {
-            labels.put(FileVersions.VERSION_OF, version);
+            labels.put(Label.VERSION_OF.key(), version);
         }
         if (!labels.equals(own)) {
             var tree = JsonObject.empty();
@@ -146,7 +146,7 @@ record Changes(
                 boolean isUsed = holding.contains(name)
                         || used.contains(kind.idOf(object))
                         || (kind == ObjectKind.SECRET && used.contains(name));
-                boolean isCopy = object.strings("Spec.Labels").containsKey(StackPlan.COPY_LABEL);
+                boolean isCopy = object.strings("Spec.Labels").containsKey(Label.COPY_OF.key());
                 if (!isUsed && (isCopy || files.contains(FileVersions.fileOf(object)))) {
                     unused.add(removal);
                 } else if (!isUsed) {

@@ -7,7 +7,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.PortConfig;
-import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Settings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -78,7 +78,8 @@ final class EarlyRefusals {
     static List<String> rights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
         Map<String, Set<String>> needed = new TreeMap<>();
         for (DeploymentStep step : services) {
-            ServiceExtensions.of(step.spec().strings("Labels"))
+            Settings.ofService(step.spec().strings("Labels"))
+                    .extensions()
                     .ofTask()
                     .ifPresent(task -> needed.put(step.subject(), task.needed()));
         }

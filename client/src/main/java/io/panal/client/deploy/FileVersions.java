@@ -7,6 +7,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.model.Label;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -21,8 +22,6 @@ import java.util.TreeMap;
 ///
 /// @param held versions by the name in the compose file
 record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
-    /// Label with the plain name, on objects whose name has a hash.
-    static final String VERSION_OF = "io.panal.version-of";
 
     private static final int LONGEST_NAME = 64;
     private static final int HASH_DIGITS = 8;
@@ -68,7 +67,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
 
     /// The plain name of an object.
     static String fileOf(JsonObject object) {
-        String file = object.strings("Spec.Labels").getOrDefault(VERSION_OF, "");
+        String file = object.strings("Spec.Labels").getOrDefault(Label.VERSION_OF.key(), "");
         return file.isEmpty() ? object.text("Spec.Name") : file;
     }
 
@@ -92,7 +91,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         String hash = hash(kind == ObjectKind.SECRET ? engine.get("/swarm").text("ID") : "", file);
         String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
-        body.make("Labels").put(VERSION_OF, name);
+        body.make("Labels").put(Label.VERSION_OF.key(), name);
         return new FileVersion.ToMake(version, body, former);
     }
 

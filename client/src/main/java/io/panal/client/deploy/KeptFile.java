@@ -6,6 +6,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.model.Label;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -19,8 +20,6 @@ import java.util.Optional;
 /// @param number counts the stack's files; the swarm refuses a second config of a name, so only one client gets each
 /// @param variables in the format of `.env`
 public record KeptFile(long number, String text, String variables, String createdAt) {
-    /// Its value is the number.
-    static final String LABEL = "io.panal.stack-file";
 
     private static final int LONGEST_STACK = 40;
 
@@ -51,7 +50,7 @@ public record KeptFile(long number, String text, String variables, String create
                     "/configs/create",
                     Map.of(
                             "Name", start + "_compose-file_" + number,
-                            "Labels", Map.of(CurrentStack.LABEL, stack, LABEL, Long.toString(number)),
+                            "Labels", Map.of(CurrentStack.LABEL, stack, Label.STACK_FILE.key(), Long.toString(number)),
                             "Data", Base64.getEncoder().encodeToString(content)));
         } catch (RefusedException refused) {
             if (FailureKind.of(refused) == FailureKind.OVERTAKEN) {
@@ -76,7 +75,7 @@ public record KeptFile(long number, String text, String variables, String create
     }
 
     private static long numberOf(JsonObject config) {
-        String number = config.strings("Spec.Labels").getOrDefault(LABEL, "");
+        String number = config.strings("Spec.Labels").getOrDefault(Label.STACK_FILE.key(), "");
         return number.matches("[0-9]{1,9}") ? Long.parseLong(number) : 0;
     }
 }

@@ -2,8 +2,8 @@ package io.panal.client.deploy;
 
 import io.panal.client.deploy.FileVersions.FileVersion;
 import io.panal.client.json.JsonObject;
-import io.panal.core.model.Route;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.Label;
+import io.panal.core.model.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,7 +16,7 @@ final class LabelledSecrets {
     private record Reference(JsonObject labels, String label) {
         /// In the order in which managers try them.
         List<String> meanings() {
-            String name = String.valueOf(labels.map().get(label));
+            String name = String.valueOf(labels.map().get(label)).strip();
             Object stack = labels.map().get(CurrentStack.LABEL);
             return stack == null ? List.of(name) : List.of(stack + "_" + name, name);
         }
@@ -47,10 +47,10 @@ final class LabelledSecrets {
 
     private static List<Reference> references(JsonObject spec) {
         Stream<Reference> repositories = spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
-                .map(mount -> new Reference(mount.tree("VolumeOptions.Labels"), VolumeSettings.REPOSITORY));
+                .map(mount -> new Reference(mount.tree("VolumeOptions.Labels"), Label.BACKUP_TO.key()));
         return Stream.concat(
                         repositories,
-                        Route.SECRET_LABELS.stream().map(label -> new Reference(spec.tree("Labels"), label)))
+                        Settings.SERVICE_SECRETS.stream().map(label -> new Reference(spec.tree("Labels"), label.key())))
                 .filter(reference -> reference.labels().map().containsKey(reference.label()))
                 .toList();
     }

@@ -1,8 +1,9 @@
 package io.panal.client.deploy;
 
 import io.panal.client.json.JsonObject;
-import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.Label;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Settings;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -66,7 +67,7 @@ final class Preview {
     }
 
     private static Optional<String> source(JsonObject file) {
-        return Optional.ofNullable(file.strings("Labels").get(StackPlan.COPY_LABEL));
+        return Optional.ofNullable(file.strings("Labels").get(Label.COPY_OF.key()));
     }
 
     private static byte[] bytes(String data) {
@@ -86,7 +87,7 @@ final class Preview {
     }
 
     private static ServiceExtensions extensions(JsonObject spec) {
-        return ServiceExtensions.readable(spec.strings("Labels"));
+        return Settings.ofService(spec.strings("Labels")).extensions();
     }
 
     /// Whether the update replaces running tasks. Placement and further ingress ports do not.

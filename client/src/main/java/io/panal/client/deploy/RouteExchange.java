@@ -3,9 +3,10 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
-import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Settings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ final class RouteExchange {
         return steps.stream()
                 .filter(DeploymentStep.Update.class::isInstance)
                 .map(DeploymentStep.Update.class::cast)
-                .filter(update -> update.service().strings("Spec.Labels").containsKey(Route.LABEL))
+                .filter(update -> update.service().strings("Spec.Labels").containsKey(Label.HTTPS.key()))
                 .filter(update -> keys(update.service().tree("Spec")).stream()
                         .anyMatch(key ->
                                 wanted.contains(key) && !keys(update.spec()).contains(key)))
@@ -44,7 +45,7 @@ final class RouteExchange {
     }
 
     private static List<Route> routes(JsonObject spec) {
-        return RouteClaim.of(spec.strings("Labels")).routes();
+        return Settings.ofService(spec.strings("Labels")).routeClaim().routes();
     }
 
     /// Gives each service its new routes, and changes nothing else. Its real update follows, so that a rollback
@@ -59,7 +60,7 @@ final class RouteExchange {
             int port = routes(update.service().tree("Spec")).getFirst().port();
             Map<String, String> labels = new TreeMap<>(update.service().strings("Spec.Labels"));
             labels.put(
-                    Route.LABEL,
+                    Label.HTTPS.key(),
                     "%s.exchange.test:%d".formatted(update.service().text("ID"), port));
             released.add(relabel(update, labels, engine));
         }
@@ -79,7 +80,7 @@ final class RouteExchange {
 
     /// A name must come together with its guards, and scaling may need a route.
     private static boolean isOfRoutes(String label) {
-        return label.startsWith(Route.LABEL) || label.startsWith(ScalePolicy.PREFIX);
+        return label.startsWith(Label.HTTPS.key()) || label.startsWith(ScalePolicy.PREFIX);
     }
 
     private static DeploymentStep.Update relabel(

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Settings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ final class ServiceOrder {
     ServiceOrder(List<DeploymentStep> steps) {
         for (DeploymentStep step : steps) {
             JsonObject spec = step.spec();
-            ServiceExtensions extensions = ServiceExtensions.of(spec.strings("Labels"));
+            ServiceExtensions extensions =
+                    Settings.ofService(spec.strings("Labels")).extensions();
             open.put(spec.text("Name"), new Open(step, extensions.dependsOn().keySet()));
         }
     }

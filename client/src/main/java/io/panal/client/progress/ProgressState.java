@@ -2,6 +2,7 @@ package io.panal.client.progress;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.Label;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 /// @param lacking slots or nodes without such a task, each with its tasks, newest first
 /// @param failure why the remaining tasks will never run; empty if they still may
 public record ProgressState(long running, long wanted, List<List<JsonObject>> lacking, String failure) {
-    private static final String SCHEDULE = "io.panal.schedule";
 
     private static final String RUNS_ONCE =
             "its command ends with status 0, and the swarm starts it again and again: to"
@@ -87,7 +87,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         return wanted == 0
                 && (service.has("Spec.Mode.Global")
                         || (service.has("Spec.Mode.GlobalJob")
-                                && !service.strings("Spec.Labels").containsKey(SCHEDULE)));
+                                && !service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())));
     }
 
     /// Whether all wanted tasks run.
@@ -103,7 +103,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
 
     /// A job needs completed tasks; a scheduled job runs later.
     private static ProgressState job(JsonObject service, List<JsonObject> tasks) {
-        if (service.strings("Spec.Labels").containsKey(SCHEDULE)) {
+        if (service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())) {
             return new ProgressState(0, 0, List.of(), "");
         }
         long iteration = service.number("JobStatus.JobIteration.Index");

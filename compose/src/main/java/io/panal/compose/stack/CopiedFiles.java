@@ -5,6 +5,7 @@ import io.panal.core.codec.PackedFiles;
 import io.panal.core.codec.PackedFiles.Entry;
 import io.panal.core.model.Config.ConfigSpec;
 import io.panal.core.model.ContainerSpec.FileTarget;
+import io.panal.core.model.Label;
 import io.panal.core.model.Secret.SecretSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -106,6 +107,6 @@ final class CopiedFiles {
     }
 
     private static Map<String, String> labels(Copy copy, Project project) {
-        return project.labelled(Map.of(StackPlan.COPY_LABEL, copy.typed()));
+        return project.labelled(Map.of(Label.COPY_OF.key(), copy.typed()));
     }
 }

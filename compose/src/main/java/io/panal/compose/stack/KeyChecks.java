@@ -34,8 +34,15 @@ final class KeyChecks {
             }
             case Mapping mapping ->
                 mapping.entries().forEach((name, entry) -> {
+                    String below = path.isEmpty() ? name : path + "." + name;
                     if (!name.startsWith("x-")) {
-                        note(entry, Treatments.below(above, name), path.isEmpty() ? name : path + "." + name);
+                        note(entry, Treatments.below(above, name), below);
+                    } else if (name.matches("(?i)x-panal([.].*)?")
+                            || (name.startsWith("x-panal-") && !path.isEmpty())) {
+                        findings.remark(new Problem(
+                                entry.place(),
+                                below,
+                                "Panal does not read it: its settings are the labels io.panal.*"));
                     }
                 });
         }

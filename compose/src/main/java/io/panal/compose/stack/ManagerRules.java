@@ -3,12 +3,15 @@ package io.panal.compose.stack;
 import io.panal.core.api.ServiceRules;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.ConfigReference;
-import io.panal.core.model.ContainerSpec.Mount.VolumeOptions;
 import io.panal.core.model.ContainerSpec.SecretReference;
-import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.LabelErrors;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.LabelError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,7 +21,8 @@ final class ManagerRules {
 
     private ManagerRules() {}
 
-    static void check(ServiceSpec spec, Project project) {
+    /// @param mounted the mounts of the services before this one, by volume; gets those of this one too
+    static void check(ServiceSpec spec, Map<String, List<VolumeUse>> mounted, Project project) {
         String name = Stream.of("services", "jobs")
                 .flatMap(section -> project.root().named(section).keySet().stream())
                 .filter(own -> project.serviceName(own).equals(spec.name()))
@@ -26,30 +30,23 @@ final class ManagerRules {
                 .orElseThrow();
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
         ServiceRules.refusal(complete(spec))
-                .or(() -> labelRefusal(project.root().part(kind).part(name)))
-                .or(() -> backupRefusal(spec))
+                .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
+                .or(() -> conflict(spec, mounted))
                 .ifPresent(why -> project.root().part(kind).refuse(name, why));
     }
 
-    private static Optional<String> backupRefusal(ServiceSpec spec) {
-        return spec.taskTemplate().containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
-                .filter(mount -> mount.volumeOptions()
-                        .map(VolumeOptions::labels)
-                        .filter(labels -> !VolumeSettings.of(labels).isKeptBy(StackPlan.volumes(spec), labels))
-                        .isPresent())
-                .findFirst()
-                .map(mount -> "the volume at %s: %s".formatted(mount.target(), VolumeSettings.NOT_PINNED));
-    }
-
-    /// Checks Panal's own labels if the user wrote some by hand.
-    private static Optional<String> labelRefusal(ProjectPart service) {
-        try {
-            var _ = ServiceExtensions.of(service.part("deploy").pairs("labels"));
-            return Optional.empty();
-        } catch (ServiceExtensions.Malformed wrong) {
-            return Optional.ofNullable(wrong.getMessage());
+    private static Optional<String> conflict(ServiceSpec spec, Map<String, List<VolumeUse>> mounted) {
+        for (VolumeUse use : StackPlan.volumes(spec)) {
+            List<VolumeUse> uses = mounted.computeIfAbsent(
+                    use.name().replace(StackPlan.UNKNOWN_ID, spec.name()), _ -> new ArrayList<>());
+            uses.add(use);
+            Optional<LabelError> error = LabelErrors.conflict(uses);
+            if (error.isPresent()) {
+                return Optional.of(error.get().message()
+                        + ", together with another mount: write a volume's labels once, in the top-level `volumes`");
+            }
         }
+        return Optional.empty();
     }
 
     /// The same with ids for configs and secrets, because the rules need them and the plan has none.

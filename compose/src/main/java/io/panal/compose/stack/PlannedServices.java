@@ -121,6 +121,7 @@ final class PlannedServices {
         labels.put(StackPlan.IMAGE_LABEL, image(name, part));
         labels.putAll(extensions.labels());
         StackRoutes.plan(part, project, labels);
+        ProjectLabels.checkService(part, labels);
         return labels;
     }
 

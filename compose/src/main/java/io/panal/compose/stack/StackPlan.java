@@ -36,9 +36,6 @@ public record StackPlan(
     /// Docker's label for the image name in the compose file, without a digest.
     public static final String IMAGE_LABEL = "com.docker.stack.image";
 
-    /// The label of a config or secret that contains the files of a mount. Its value is the mount's source.
-    public static final String COPY_LABEL = "io.panal.copy-of";
-
     /// Stands for a service's id in the names of its [#volumes].
     public static final String UNKNOWN_ID = "SERVICE-ID";
 

@@ -3,9 +3,12 @@ package io.panal.compose.stack;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Sequence;
 import io.panal.compose.tree.Tree;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.setting.Setting;
 import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +28,8 @@ final class StackRoutes {
 
     /// Completes the labels of a service's routes.
     static void plan(ProjectPart service, Project project, Map<String, String> labels) {
-        if (service.part("labels").has(Route.LABEL) && !labels.containsKey(Route.LABEL)) {
-            service.refuse("labels", Route.MISPLACED);
-        }
-        for (String label : Route.SECRET_LABELS) {
+        for (Setting<String> setting : Settings.SERVICE_SECRETS) {
+            String label = setting.key();
             labels.computeIfPresent(
                     label,
                     (_, secret) ->
@@ -48,7 +49,7 @@ final class StackRoutes {
             if (https.matches()) {
                 try {
                     var _ = Route.parse(https.group(1));
-                    labels.merge(Route.LABEL, https.group(1), (before, next) -> before + ", " + next);
+                    labels.merge(Label.HTTPS.key(), https.group(1), (before, next) -> before + ", " + next);
                 } catch (IllegalArgumentException wrong) {
                     service.refuse(KEY, String.valueOf(wrong.getMessage()));
                 }

@@ -4,9 +4,11 @@ import io.panal.compose.reading.FileSource;
 import io.panal.compose.stack.StackPlan.Outside;
 import io.panal.compose.tree.Mapping;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Plans stacks.
@@ -22,12 +24,14 @@ public final class Stacks {
         var findings = new Findings();
         var root = new ProjectPart(project, "", findings);
         KeyChecks.run(root);
+        ProjectLabels.checkDefinitions(root);
         var planned = Project.of(root.text("name").orElse(""), root, new Project.Sources(files, client, environment));
         List<StackPlan.Pin> pins = new ArrayList<>();
         List<ImageBuild> builds = new ArrayList<>();
         List<ServiceSpec> services = PlannedServices.plan(planned, pins::add, builds::add);
         if (findings.problems().isEmpty()) {
-            services.forEach(spec -> ManagerRules.check(spec, planned));
+            Map<String, List<VolumeUse>> mounted = new TreeMap<>();
+            services.forEach(spec -> ManagerRules.check(spec, mounted, planned));
         }
         var plan = new StackPlan(
                 planned.name(),

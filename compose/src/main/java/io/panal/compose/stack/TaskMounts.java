@@ -49,13 +49,13 @@ final class TaskMounts {
         if (source.isEmpty()) {
             var options = new VolumeOptions(
                     own.says("nocopy"),
-                    VolumeLabels.plan(own, Optional.empty(), project),
+                    ProjectLabels.ofMount(own, Optional.empty(), project),
                     own.text("subpath").orElse(""),
                     Optional.empty());
             return Optional.of(volume(part, "", options));
         }
         return volumes.referred(source, part, "source").map(definition -> {
-            Map<String, String> labels = VolumeLabels.plan(
+            Map<String, String> labels = ProjectLabels.ofMount(
                     own, Optional.of(definition).filter(found -> !ProjectObjects.isOutside(found)), project);
             var options = new VolumeOptions(
                     own.says("nocopy"), labels, own.text("subpath").orElse(""), driver(definition));

@@ -1,7 +1,8 @@
 package io.panal.core.access;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Settings;
+import io.panal.core.setting.Setting;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The fields and labels that a deployer may set, whoever it is. `AllowedFieldsTest` fails for a new one until it
+/// The fields that a deployer may set, whoever it is. `AllowedFieldsTest` fails for a new one until it
 /// is here, or in that test's list of refused ones.
 final class AllowedFields {
     /// A line has the path of a record, then its fields. [ServiceRights] checks those that name other objects.
@@ -44,12 +45,12 @@ final class AllowedFields {
             TaskTemplate.ContainerSpec.Ulimits: Name Hard Soft
             """);
 
-    /// What the labels `io.panal.hooks` and `io.panal.host` hold.
-    static final Set<String> OF_EXTENSIONS = paths("""
-            Host: ShmSize
-            Hooks.pre_start: command user working_dir environment image per_replica
-            Hooks.post_start: command user working_dir environment image per_replica
-            Hooks.pre_stop: command user working_dir environment image per_replica
+    static final Set<String> OF_HOST = paths(": ShmSize");
+
+    static final Set<String> OF_HOOKS = paths("""
+            pre_start: command user working_dir environment image per_replica
+            post_start: command user working_dir environment image per_replica
+            pre_stop: command user working_dir environment image per_replica
             """);
 
     static final Set<String> OF_NETWORK =
@@ -73,14 +74,6 @@ final class AllowedFields {
             .Isolation default
             .IPAM.Driver default
             """);
-
-    static final Pattern SERVICE_LABELS = Pattern.compile(
-            "depends-on|hooks|schedule|host|scale\\.(min|max|cpu|requests|idle|cooldown)"
-                    + "|https(\\.(certificate|allow|rate-limit|redirect-from|users|auth|auth\\.headers|strip-prefix|compress|(request|response)-header\\..*))?");
-    static final Pattern VOLUME_LABELS = Pattern.compile(
-            "volume\\.(pin|writers|move|flush)|backup\\.(to|schedule|timezone|by|dump|load|keep|verify|check)");
-    static final Pattern FILE_LABELS = Pattern.compile("version-of|copy-of|stack-file");
-    static final Pattern NO_LABELS = Pattern.compile("(?!)");
 
     private AllowedFields() {}
 
@@ -141,12 +134,12 @@ final class AllowedFields {
                 : node.isArray() ? node.valueStream().flatMap(AllowedFields::words) : Stream.of(node.asString(""));
     }
 
-    /// The first label of Panal that is not allowed.
-    static Optional<String> forbidden(Map<String, String> labels, Pattern allowed) {
+    /// The first label of Panal that the table does not give to deployers.
+    static Optional<String> forbidden(Map<String, String> labels) {
         return labels.keySet().stream()
-                .filter(label -> label.startsWith(ServiceExtensions.PREFIX)
-                        && !allowed.matcher(label.substring(ServiceExtensions.PREFIX.length()))
-                                .matches())
+                .filter(Setting::isReserved)
+                .filter(key ->
+                        !Settings.definition(key).map(Setting::setter).equals(Optional.of(Setting.Role.DEPLOYER)))
                 .findFirst()
                 .map("the unknown or reserved label "::concat);
     }

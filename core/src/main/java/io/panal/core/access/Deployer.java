@@ -13,11 +13,11 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.User;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.text.Printable;
 import io.panal.core.volume.UnclaimedVolumes;
-import io.panal.core.volume.VolumeSettings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -77,8 +77,7 @@ public record Deployer(User user, View view) {
                         .flatMap(own -> ofUse(own).stream())
                         .findFirst();
             case Secret secret ->
-                AllowedFields.forbidden(secret.spec().labels(), AllowedFields.FILE_LABELS)
-                        .map(this::onlyAdministrators);
+                AllowedFields.forbidden(secret.spec().labels()).map(this::onlyAdministrators);
             case Stored<?> _ -> Optional.empty();
         });
     }
@@ -244,7 +243,7 @@ public record Deployer(User user, View view) {
         return ofName(spec.name(), spec.labels())
                 .or(() -> ofSize(spec))
                 .or(() -> AllowedFields.forbidden(spec, AllowedFields.OF_NETWORK)
-                        .or(() -> AllowedFields.forbidden(spec.labels(), AllowedFields.NO_LABELS))
+                        .or(() -> AllowedFields.forbidden(spec.labels()))
                         .or(() -> Optional.of("another Driver than overlay")
                                 .filter(_ -> !spec.driver().equals("overlay")))
                         .or(() -> spec.options().keySet().stream()
@@ -270,7 +269,7 @@ public record Deployer(User user, View view) {
         boolean isTooMuch = files.getCount() >= FILES_MAX || files.getSum() + data.length() > FILE_BYTES_MAX;
         return ofName(name, labels)
                 .or(() -> ofSize(labels))
-                .or(() -> AllowedFields.forbidden(labels, AllowedFields.FILE_LABELS)
+                .or(() -> AllowedFields.forbidden(labels)
                         .or(() -> Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
                                         .formatted(FILES_MAX, FILE_BYTES_MAX >> 20))
                                 .filter(_ -> isTooMuch))
@@ -287,8 +286,7 @@ public record Deployer(User user, View view) {
                 .map(VolumeUse::labels);
         return Stream.concat(mounted, view.volumes().all().stream().map(Volume::labels))
                 .anyMatch(labels -> {
-                    String named =
-                            labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip();
+                    String named = VolumeSettings.of(labels).repository();
                     return name.equals(named) || name.equals(Stacks.of(labels) + "_" + named);
                 });
     }
@@ -298,7 +296,6 @@ public record Deployer(User user, View view) {
         return ofUse(file)
                 .or(() -> ofOwner(file, labels))
                 .or(() -> ofSize(labels))
-                .or(() -> AllowedFields.forbidden(labels, AllowedFields.FILE_LABELS)
-                        .map(this::onlyAdministrators));
+                .or(() -> AllowedFields.forbidden(labels).map(this::onlyAdministrators));
     }
 }

@@ -3,6 +3,7 @@ package io.panal.core.access;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Network;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
@@ -11,12 +12,14 @@ import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.User;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +38,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     /// @return why it is refused, with the field and who can grant it
     Optional<String> refusal(ServiceSpec spec) {
         return AllowedFields.forbidden(spec, AllowedFields.OF_SERVICE)
-                .or(() -> AllowedFields.forbidden(spec.labels(), AllowedFields.SERVICE_LABELS))
+                .or(() -> AllowedFields.forbidden(spec.labels()))
                 .or(() -> spec.extensions()
                         .schedule()
                         .filter(own -> own.whileItRuns() == ServiceExtensions.Overlap.ALLOW)
@@ -50,7 +53,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> traefik(spec))
                 .or(() -> routes(spec))
                 .or(() -> first(
-                        spec.extensions().dependsOn().keySet().stream(), name -> service("io.panal.depends-on", name)));
+                        spec.extensions().dependsOn().keySet().stream(), name -> service(Label.DEPENDS_ON, name)));
     }
 
     private static <T> Optional<String> first(Stream<T> all, Function<T, Optional<String>> rule) {
@@ -62,9 +65,11 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     }
 
     Optional<String> extensions(Optional<TaskExtensions> wanted) {
-        return wanted.flatMap(own -> AllowedFields.forbidden(own, AllowedFields.OF_EXTENSIONS))
-                .map(field ->
-                        deployer.onlyAdministrators(field.replaceFirst("^H(\\w+)\\.", "the label io.panal.h$1 with ")));
+        return wanted.flatMap(task -> AllowedFields.forbidden(task.hooks(), AllowedFields.OF_HOOKS)
+                        .map(field -> Label.HOOKS + " with " + field)
+                        .or(() -> AllowedFields.forbidden(task.host(), AllowedFields.OF_HOST)
+                                .map(field -> Label.HOST + " with " + field)))
+                .map(field -> deployer.onlyAdministrators("the label " + field));
     }
 
     private Optional<String> container(ContainerSpec spec) {
@@ -75,7 +80,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                                 spec.configs().stream().map(ContainerSpec.ConfigReference::file))
                         .flatMap(Optional::stream)
                         .map(ContainerSpec.FileTarget::name));
-        return AllowedFields.forbidden(spec.labels(), AllowedFields.NO_LABELS)
+        return AllowedFields.forbidden(spec.labels())
                 .or(() -> spec.labels().keySet().stream()
                         .filter(ServiceRights::isOfTraefik)
                         .findFirst())
@@ -103,9 +108,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     }
 
     private Optional<String> mount(ContainerSpec.Mount mount) {
-        Map<String, String> labels = mount.volumeOptions()
-                .map(ContainerSpec.Mount.VolumeOptions::labels)
-                .orElse(Map.of());
+        Map<String, String> labels = mount.volumeLabels();
         String name = mount.source();
         if (mount.type().isEmpty() || (name + mount.target() + Stacks.of(labels)).contains("{{")) {
             return Optional.of(deployer.onlyAdministrators("a template, or no Type, in ContainerSpec.Mounts"));
@@ -128,15 +131,16 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                                 .formatted(stack, Deployment.STACK));
             }
         }
-        return AllowedFields.forbidden(labels, AllowedFields.VOLUME_LABELS)
+        return AllowedFields.forbidden(labels)
                 .map(deployer::onlyAdministrators)
-                .or(() -> Optional.ofNullable(labels.get(VolumeSettings.REPOSITORY))
+                .or(() -> Settings.of(labels, LabelPlace.VOLUME)
+                        .find(Label.BACKUP_TO)
                         .flatMap(this::repository));
     }
 
     /// A deployer's own repository could be a directory of the host.
     private Optional<String> repository(String name) {
-        String field = "repository %s in the label %s".formatted(name, VolumeSettings.REPOSITORY);
+        String field = "repository %s in the label %s".formatted(name, Label.BACKUP_TO);
         if (secretsCalled(name).anyMatch(secret -> !Stacks.of(secret, view).isEmpty())) {
             return Optional.of(deployer.onlyAdministrators("a stack's secret as " + field));
         }
@@ -233,18 +237,18 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .findFirst()
                 .map(host -> deployer.grantable(
                         "the host name %s in %s"
-                                .formatted(host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Route.LABEL),
+                                .formatted(host, claim.isOfTraefik() ? "Traefik's labels" : "the label " + Label.HTTPS),
                         "--names '%s'".formatted(host)))
                 .or(() -> first(
-                        Route.SECRET_LABELS.stream(),
+                        Settings.SERVICE_SECRETS.stream(),
                         label -> first(
-                                Stream.ofNullable(spec.labels().get(label)).flatMap(this::secretsCalled),
+                                spec.settings().find(label).stream().flatMap(this::secretsCalled),
                                 own -> secret("the label " + label, own))))
-                .or(() -> first(RouteLink.ASKS.namesOf(spec), name -> service(Route.LABEL + ".auth", name)));
+                .or(() -> first(RouteLink.ASKS.namesOf(spec), name -> service(Label.HTTPS_AUTH, name)));
     }
 
     /// It may not exist yet, so its name must not be one that another stack could take.
-    private Optional<String> service(String label, String name) {
+    private Optional<String> service(Setting<?> label, String name) {
         boolean isOwn = (name.startsWith(stack + "_")
                         || !name.contains("_")
                         || view.serviceNamed(name).isPresent())

@@ -6,8 +6,10 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Stored;
 import io.panal.core.model.User;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +37,10 @@ public record Sight(User user, User.Rights rights, View view) {
             "DefaultRuntime",
             "Swarm");
 
-    private static final Pattern OPEN_LABELS = Pattern.compile(Pattern.quote(Deployment.STACK)
-            + "|io\\.panal\\.(scale\\..*|backup\\.(schedule|timezone|keep)|volume\\.move)");
+    private static final List<String> OPEN_LABELS = Stream.concat(
+                    Stream.of(Deployment.STACK),
+                    Settings.ALL.stream().filter(Setting::isVisible).map(Setting::key))
+            .toList();
     private static final Pattern COMMAND =
             Pattern.compile("(?s)(?<=command |exec: )\".*?(?= ended with exit code [0-9]|$)");
 
@@ -44,9 +48,8 @@ public record Sight(User user, User.Rights rights, View view) {
     ///
     /// @param labels the request's filters, as `NAME` or `NAME=VALUE`
     public Sight withFilters(List<String> labels) {
-        boolean isGuess = labels.stream()
-                .anyMatch(label -> label.contains("=")
-                        && !OPEN_LABELS.matcher(label.split("=", 2)[0]).matches());
+        boolean isGuess =
+                labels.stream().anyMatch(label -> label.contains("=") && !OPEN_LABELS.contains(label.split("=", 2)[0]));
         return isGuess
                 ? new Sight(
                         user, new User.Rights(false, List.of(), rights.deploy(), rights.grants(), rights.tasks()), view)
@@ -137,7 +140,7 @@ public record Sight(User user, User.Rights rights, View view) {
                         .withObjectProperty("Spec")
                         .retain("Name", "Labels")
                         .withObjectProperty("Labels")
-                        .retain("io.panal.allow");
+                        .retain(OPEN_LABELS);
             case SYSTEM_INFO ->
                 shows(
                         Operation.SWARM_INSPECT,
@@ -194,7 +197,7 @@ public record Sight(User user, User.Rights rights, View view) {
         }
         if (node.path("Labels") instanceof ObjectNode labels) {
             List.copyOf(labels.propertyNames()).stream()
-                    .filter(name -> !OPEN_LABELS.matcher(name).matches())
+                    .filter(name -> !OPEN_LABELS.contains(name))
                     .forEach(name -> labels.put(name, ""));
         }
         if (node instanceof ObjectNode object) {

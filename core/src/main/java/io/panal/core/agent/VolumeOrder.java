@@ -57,7 +57,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param repository the volume's own, in base 64: see [io.panal.core.volume.Repositories]; empty if its secret
     ///   was removed
     /// @param author the swarm's name in its snapshots
-    /// @param keep as in [io.panal.core.volume.VolumeSettings]
+    /// @param keep as in [io.panal.core.model.VolumeSettings]
     public record Backup(String run, String repository, String author, Map<String, Integer> keep) {}
 
     /// A backup to restore beside the volume, and to try. Volumes with the same run are tried together.

@@ -4,8 +4,12 @@ import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.CreateNetwork;
 import io.panal.core.host.UpdateContainer;
+import io.panal.core.model.LabelErrors;
+import io.panal.core.setting.LabelError;
+import io.panal.core.setting.LabelPlace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -14,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class HostRequests {
     private static final String HOST = "HostConfig";
     private static final String NETWORKING = "NetworkingConfig";
+    private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
     /// @param warnings for the client, about ignored fields
     public record Read<T>(T body, List<String> warnings) {}
@@ -51,7 +56,22 @@ public final class HostRequests {
         List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(OlderVersions.warnings(fitted, minor));
         OlderVersions.adapt(fitted, minor);
-        return new Read<>(Codec.JSON.bind(fitted, CreateContainer.class), warnings);
+        CreateContainer body = Codec.JSON.bind(fitted, CreateContainer.class);
+        if (!body.config().labels().containsKey(COMPOSE_PROJECT)) {
+            checkLabels(body.config().labels());
+            body.hostConfig().files().mounts().forEach(mount -> checkLabels(mount.volumeLabels()));
+        }
+        return new Read<>(body, warnings);
+    }
+
+    /// Panal reads no label of one host's objects. Compose may send some, which are meant for the same file's stack.
+    ///
+    /// @throws ApiRefusal 400 for a label of Panal
+    public static void checkLabels(Map<String, String> labels) {
+        List<LabelError> errors = LabelErrors.of(labels, LabelPlace.OTHER);
+        if (!errors.isEmpty() && !labels.containsKey(COMPOSE_PROJECT)) {
+            throw new ApiRefusal(400, errors.getFirst().message());
+        }
     }
 
     /// Reads the body of `POST /containers/X/update`.
@@ -71,7 +91,9 @@ public final class HostRequests {
     public static Read<CreateNetwork> network(String text, int minor) {
         Shape.Fitted read = fit(text, CreateNetwork.class);
         OlderVersions.adaptNetwork(read.tree(), minor);
-        return new Read<>(Codec.JSON.bind(read.tree(), CreateNetwork.class), read.warnings());
+        CreateNetwork body = Codec.JSON.bind(read.tree(), CreateNetwork.class);
+        checkLabels(body.labels());
+        return new Read<>(body, read.warnings());
     }
 
     /// Reads a part of a body that does not come directly from a client, or that was checked before.

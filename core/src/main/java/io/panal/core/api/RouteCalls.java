@@ -3,7 +3,7 @@ package io.panal.core.api;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Id;
-import io.panal.core.model.Route;
+import io.panal.core.model.Label;
 import io.panal.core.route.CertificateSource;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
@@ -31,7 +31,7 @@ final class RouteCalls {
                 ApiResult.Answered.refused(
                         409,
                         "%s has your own certificate: create a new secret, and name it in the label %s"
-                                .formatted(host, Route.CERTIFICATE));
+                                .formatted(host, Label.HTTPS_CERTIFICATE));
             case CertificateSource.Local _, CertificateSource.Acme _ -> {
                 Certificate present =
                         view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host));

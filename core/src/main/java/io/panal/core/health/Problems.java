@@ -8,7 +8,6 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ public final class Problems {
         all.addAll(PeerProblems.of(seen.view()));
         all.addAll(ServiceProblems.of(seen));
         all.addAll(VolumeProblems.of(seen));
+        all.addAll(LabelProblems.of(seen));
         all.addAll(routes(seen));
         seen.view().cluster().ifPresent(cluster -> all.addAll(swarm(cluster, seen)));
         seen.view()
@@ -137,7 +137,7 @@ public final class Problems {
     private static List<Problem> swarm(Cluster cluster, Observation seen) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        String error = cluster.spec().labels().getOrDefault(VolumeSettings.BACKUP + "error", "");
+        String error = cluster.spec().labels().getOrDefault("io.panal.backup." + "error", "");
         if (!error.isEmpty()) {
             found.add(Condition.warning(
                     Kind.BACKUP,

@@ -6,8 +6,8 @@ import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
-import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -273,7 +273,7 @@ final class ServiceProblems {
                         need.at(),
                         "it stays at its maximum of %d, and its load needs more (%s)"
                                 .formatted(service.spec().replicas(), need.reason()),
-                        "if the nodes have room, run `docker service update --label-add " + ScalePolicy.MAX + "="
+                        "if the nodes have room, run `docker service update --label-add " + Label.SCALE_MAX.key() + "="
                                 + need.count() + " %s`, and change its stack's file too"));
     }
 

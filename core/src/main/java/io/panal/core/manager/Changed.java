@@ -8,10 +8,10 @@ import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
+import io.panal.core.model.Label;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
-import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
@@ -135,7 +135,7 @@ final class Changed {
                 // A new secret of a stack may take the place of the one that a label has meant so far.
                 case Secret _ ->
                     view.servicesClaimingRoutes().stream()
-                            .filter(service -> service.spec().labels().containsKey(Route.USERS))
+                            .filter(service -> service.spec().labels().containsKey(Label.HTTPS_USERS.key()))
                             .forEach(service -> inIngress(service, view));
                 // Its content never changes, and it cannot be deleted while a service uses it.
                 case Config _ -> {}

@@ -3,14 +3,13 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.panal.core.setting.LabelPlace;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /// The swarm itself. The state contains exactly one such object.
 ///
@@ -165,11 +164,8 @@ public record Cluster(
         /// The port of that registry at 127.0.0.1 on every node.
         public static final int REGISTRY_PORT = 5000;
 
-        /// The label with the [HostWishes] that services may use: names separated by commas.
-        public static final String ALLOWED = ServiceExtensions.PREFIX + "allow";
-
         public ClusterSpec {
-            labels = Labels.sorted(labels);
+            labels = Labels.of(labels, LabelPlace.SWARM);
         }
 
         public ClusterSpec signedBy(List<ExternalCa> externals) {
@@ -189,10 +185,7 @@ public record Cluster(
 
         /// The same from a swarm's labels.
         public static NavigableSet<String> allowed(Map<String, String> labels) {
-            return Arrays.stream(labels.getOrDefault(ALLOWED, "").split(","))
-                    .map(String::strip)
-                    .filter(subject -> !subject.isEmpty())
-                    .collect(Collectors.toCollection(TreeSet::new));
+            return new TreeSet<>(Settings.of(labels, LabelPlace.SWARM).value(Label.ALLOW));
         }
 
         /// The node that stores the registry's images; empty if the swarm has no registry of its own.

@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.setting.LabelPlace;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ public record Config(Id<Config> id, Meta meta, ConfigSpec spec) implements Store
             String data,
             Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         public ConfigSpec {
-            labels = Labels.sorted(labels);
+            labels = Labels.of(labels, LabelPlace.CONFIG);
         }
     }
 

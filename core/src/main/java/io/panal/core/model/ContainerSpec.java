@@ -3,6 +3,7 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.panal.core.setting.LabelPlace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,10 @@ public record ContainerSpec(
             Optional<VolumeOptions> volumeOptions,
             Optional<TmpfsOptions> tmpfsOptions,
             Optional<ImageOptions> imageOptions) {
+        public Map<String, String> volumeLabels() {
+            return volumeOptions.map(VolumeOptions::labels).orElse(Map.of());
+        }
+
         public boolean isBind() {
             return type.isEmpty() || type.equals("bind");
         }
@@ -154,7 +159,7 @@ public record ContainerSpec(
                 String subpath,
                 Optional<LogDriverLike> driverConfig) {
             public VolumeOptions {
-                labels = Labels.sorted(labels);
+                labels = Labels.of(labels, LabelPlace.VOLUME);
             }
         }
 

@@ -1,130 +1,217 @@
 package io.panal.core.model;
 
-import java.util.List;
-import java.util.stream.Stream;
+import static io.panal.core.setting.LabelPlace.CONFIG;
+import static io.panal.core.setting.LabelPlace.SECRET;
+import static io.panal.core.setting.LabelPlace.SERVICE;
+import static io.panal.core.setting.LabelPlace.SWARM;
+import static io.panal.core.setting.LabelPlace.VOLUME;
+import static io.panal.core.setting.Setting.Role.ADMIN;
+import static io.panal.core.setting.Setting.Role.DEPLOYER;
+import static io.panal.core.setting.Setting.label;
+import static io.panal.core.setting.ValueType.AMOUNT;
+import static io.panal.core.setting.ValueType.BOOLEAN;
+import static io.panal.core.setting.ValueType.COMMAND;
+import static io.panal.core.setting.ValueType.COUNT;
+import static io.panal.core.setting.ValueType.CRON;
+import static io.panal.core.setting.ValueType.DELAY;
+import static io.panal.core.setting.ValueType.DURATION;
+import static io.panal.core.setting.ValueType.LIMIT;
+import static io.panal.core.setting.ValueType.SECRET_NAME;
+import static io.panal.core.setting.ValueType.TEXT;
+import static io.panal.core.setting.ValueType.TIME_ZONE;
+import static io.panal.core.setting.ValueType.json;
+import static io.panal.core.setting.ValueType.oneOf;
 
-/// The labels that users give to services and volumes. The leader refuses any other label below their prefixes.
+import io.panal.core.model.ServiceExtensions.Dependencies;
+import io.panal.core.model.ServiceExtensions.Hooks;
+import io.panal.core.model.ServiceExtensions.Schedule;
+import io.panal.core.model.VolumeSettings.Method;
+import io.panal.core.model.VolumeSettings.Move;
+import io.panal.core.model.VolumeSettings.Writers;
+import io.panal.core.schedule.Cron;
+import io.panal.core.setting.Setting;
+import io.panal.core.setting.ValueType;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+
+/// The table of all labels that begin with `io.panal.`. The parser ([Settings]), the rights of roles, the reference
+/// and the JSON Schema come from it: `./test ReferencePagesTest -Dpanal.rewrite=true` writes the last two.
 ///
-/// The comment of each constant is its entry in the manual, `docs/reference/labels.md`; links are relative to that.
-public enum Label {
-    /// Gives the service [routes](routes.md#names-and-paths). The value lists host names, each with an
-    /// optional path and with the port on which the container listens:
-    /// `shop.example.com:8080, example.com/api:9000`.
-    HTTPS("https"),
-    /// Names a secret with [your own certificate](../guides/certificates.md#use-your-own-certificate): the
-    /// chain and the key in PEM format. The certificate must cover all host names of the service.
-    HTTPS_CERTIFICATE("https.certificate"),
-    /// Lists the networks that may use the routes: `192.0.2.0/24, 2001:db8::/32`. Other clients get status
-    /// 403.
-    HTTPS_ALLOW("https.allow"),
+/// The comment of each row is its text in `docs/reference/labels.md`; links are relative to that page.
+public interface Label {
+    /// Gives the service [routes](routes.md#names-and-paths). The value lists host names, each with an optional
+    /// path and with the port on which the container listens: `shop.example.com:8080, example.com/api:9000`.
+    Setting<List<Route>> HTTPS = label("https", RouteLabels.ROUTES, DEPLOYER, SERVICE);
+    /// Names a secret with [your own certificate](../guides/certificates.md#use-your-own-certificate): the chain
+    /// and the key in PEM format. The certificate must cover all host names of the service.
+    Setting<String> HTTPS_CERTIFICATE = label("https.certificate", SECRET_NAME, DEPLOYER, SERVICE);
+    /// Lists the networks that may use the routes: `192.0.2.0/24, 2001:db8::/32`. Other clients get status 403.
+    Setting<RouteRule> HTTPS_ALLOW = label(
+                    "https.allow", RouteLabels.NETWORKS.<RouteRule>map(RouteRule.Allow::new), DEPLOYER, SERVICE)
+            .needs(HTTPS);
     /// Limits each client on each node: `20/s` or `100/5m`. A client may send that many requests at once, and
     /// then at that rate. Further requests get status 429.
-    HTTPS_RATE_LIMIT("https.rate-limit"),
-    /// Lists host names that redirect to the first route's host: `www.example.com`. They get certificates,
-    /// and answer with status 308, keeping path and query.
-    HTTPS_REDIRECT_FROM("https.redirect-from"),
-    /// Names a secret with lines of `htpasswd`. Clients must send one of these
-    /// [passwords](guards.md#passwords).
-    HTTPS_USERS("https.users"),
+    Setting<RouteRule> HTTPS_RATE_LIMIT =
+            label("https.rate-limit", RouteLabels.RATE, DEPLOYER, SERVICE).needs(HTTPS);
+    /// Lists host names that redirect to the first route's host: `www.example.com`. They get certificates, and
+    /// answer with status 308, keeping path and query.
+    Setting<List<String>> HTTPS_REDIRECT_FROM =
+            label("https.redirect-from", RouteLabels.HOSTS, DEPLOYER, SERVICE).needs(HTTPS);
+    /// Names a secret with lines of `htpasswd`. Clients must send one of these [passwords](guards.md#passwords).
+    Setting<String> HTTPS_USERS =
+            label("https.users", SECRET_NAME, DEPLOYER, SERVICE).needs(HTTPS);
     /// Names an [auth service](guards.md#an-auth-service) that decides about each request: `login:4180/`.
-    HTTPS_AUTH("https.auth"),
+    Setting<RouteRule.ForwardAuth> HTTPS_AUTH =
+            label("https.auth", RouteLabels.AUTH, DEPLOYER, SERVICE).needs(HTTPS);
     /// Lists the headers of the auth service's answer that the application gets: `X-User, X-Email`.
-    HTTPS_AUTH_HEADERS("https.auth.headers"),
+    Setting<List<String>> HTTPS_AUTH_HEADERS = label("https.auth.headers", RouteLabels.HEADER_NAMES, DEPLOYER, SERVICE)
+            .needs(HTTPS_AUTH);
     /// With `true`, the route `example.com/api` passes `/api/x` on as `/x`, and sets `X-Forwarded-Prefix`.
-    HTTPS_STRIP_PREFIX("https.strip-prefix"),
+    Setting<Boolean> HTTPS_STRIP_PREFIX = label("https.strip-prefix", BOOLEAN, DEPLOYER, SERVICE)
+            .orElse("false")
+            .needs(HTTPS);
     /// Replaces the header NAME of each request. An empty value removes the header.
-    HTTPS_REQUEST_HEADER("https.request-header.NAME"),
-    /// Replaces the header NAME of each answer. An empty value removes the header. All header labels of a
-    /// service together may have 6,000 characters.
-    HTTPS_RESPONSE_HEADER("https.response-header.NAME"),
-    /// With `true`, the proxy compresses HTML, CSS, JavaScript, JSON, XML, SVG, CSV, WebAssembly and plain
-    /// text with gzip. It does not compress server-sent events.
-    HTTPS_COMPRESS("https.compress"),
-
-    /// The fewest tasks of a service that [scales by load](../guides/scale.md). The default is 1. With 0, the
-    /// service sleeps while nobody uses it.
-    SCALE_MIN("scale.min"),
+    Setting<String> HTTPS_REQUEST_HEADER = label("https.request-header.NAME", RouteLabels.HEADER, DEPLOYER, SERVICE)
+            .needs(HTTPS);
+    /// Replaces the header NAME of each answer. An empty value removes the header. All header labels of a service
+    /// together may have 6,000 characters.
+    Setting<String> HTTPS_RESPONSE_HEADER = label("https.response-header.NAME", RouteLabels.HEADER, DEPLOYER, SERVICE)
+            .needs(HTTPS);
+    /// With `true`, the proxy compresses HTML, CSS, JavaScript, JSON, XML, SVG, CSV, WebAssembly and plain text
+    /// with gzip. It does not compress server-sent events.
+    Setting<Boolean> HTTPS_COMPRESS =
+            label("https.compress", BOOLEAN, DEPLOYER, SERVICE).orElse("false").needs(HTTPS);
     /// The most tasks. Every service that scales needs this label.
-    SCALE_MAX("scale.max"),
+    Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
+    /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while
+    /// nobody uses it.
+    Setting<Long> SCALE_MIN =
+            label("scale.min", COUNT, DEPLOYER, SERVICE).orElse("1").visible().needs(SCALE_MAX);
     /// The processor cores that each task should use, such as `0.7`. Give either this label or `requests`.
-    SCALE_CPU("scale.cpu"),
-    /// The open requests to the service's routes that each task should have, such as `20`. A WebSocket counts
-    /// as a request, and an idle connection does not.
-    SCALE_REQUESTS("scale.requests"),
-    /// The time without a request after which a service with `min: 0` sleeps. The default is `15m`.
-    SCALE_IDLE("scale.idle"),
-    /// How long the load must stay low before the leader removes tasks. The default is `5m`.
-    SCALE_COOLDOWN("scale.cooldown"),
-
-    /// With `false`, the volume is not [pinned](../concepts/volumes.md): each node gets an empty volume of
-    /// this name, as in Docker. That suits caches.
-    VOLUME_PIN("volume.pin"),
-    /// With `many`, several services and replicas may write to the volume, all on its node. The default is
-    /// `one`.
-    VOLUME_WRITERS("volume.writers"),
-    /// With `drain`, the volume moves to another node when you drain its node. The default is `never`.
-    /// Volumes that move together all need this label. The leader repeats a failed move after a minute or
-    /// two.
-    VOLUME_MOVE("volume.move"),
-    /// A shell command that runs in the container before the last round of a move or of a backup by pause.
-    /// For PostgreSQL, `psql -U postgres -c checkpoint` shortens the stop.
-    VOLUME_FLUSH("volume.flush"),
-
+    Setting<Double> SCALE_CPU =
+            label("scale.cpu", AMOUNT, DEPLOYER, SERVICE).visible().needs(SCALE_MAX);
+    /// The open requests to the service's routes that each task should have, such as `20`. A WebSocket counts as
+    /// a request, and an idle connection does not.
+    Setting<Double> SCALE_REQUESTS =
+            label("scale.requests", AMOUNT, DEPLOYER, SERVICE).visible().needs(SCALE_MAX);
+    /// The time without a request after which a service with `min: 0` sleeps.
+    Setting<Duration> SCALE_IDLE = label("scale.idle", DELAY, DEPLOYER, SERVICE)
+            .orElse("15m")
+            .visible()
+            .needs(SCALE_MAX);
+    /// How long the load must stay low before the leader removes tasks.
+    Setting<Duration> SCALE_COOLDOWN = label("scale.cooldown", DELAY, DEPLOYER, SERVICE)
+            .orElse("5m")
+            .visible()
+            .needs(SCALE_MAX);
+    /// With `false`, the volume is not [pinned](../concepts/volumes.md): each node gets an empty volume of this
+    /// name, as in Docker. That suits caches.
+    Setting<Boolean> VOLUME_PIN = label("volume.pin", BOOLEAN, DEPLOYER, VOLUME).orElse("true");
+    /// With `many`, several services and replicas may write to the volume, all on its node.
+    Setting<Writers> VOLUME_WRITERS =
+            label("volume.writers", oneOf(Writers.values()), DEPLOYER, VOLUME).orElse("one");
+    /// With `drain`, the volume moves to another node when you drain its node. Volumes that move together all
+    /// need this label. The leader repeats a failed move after a minute or two.
+    Setting<Move> VOLUME_MOVE = label("volume.move", oneOf(Move.values()), DEPLOYER, VOLUME)
+            .orElse("never")
+            .visible();
+    /// A shell command that runs in the container before the last round of a move or of a backup by pause. For
+    /// PostgreSQL, `psql -U postgres -c checkpoint` shortens the stop.
+    Setting<String> VOLUME_FLUSH = label("volume.flush", COMMAND, DEPLOYER, VOLUME);
     /// Names the secret that describes the [repository](backups.md#repositories) of the volume's backups.
-    BACKUP_TO("backup.to"),
-    /// When to back the volume up: five fields as in crontab, or a word such as `@daily`. The leader makes up
-    /// for a backup that was due while the node was down, and repeats a failed one at growing intervals. It
-    /// makes none while no service mounts the volume.
-    BACKUP_SCHEDULE("backup.schedule"),
-    /// The time zone of `schedule` and `verify`, such as `Europe/Madrid`. The default is UTC.
-    BACKUP_TIMEZONE("backup.timezone"),
+    Setting<String> BACKUP_TO = label("backup.to", SECRET_NAME, DEPLOYER, VOLUME, SWARM);
+    /// When to back the volume up. The leader makes up for a backup that was due while the node was down, and
+    /// repeats a failed one at growing intervals. It makes none while no service mounts the volume.
+    Setting<Cron> BACKUP_SCHEDULE =
+            label("backup.schedule", CRON, DEPLOYER, VOLUME, SWARM).visible().needs(BACKUP_TO);
+    /// The time zone of `schedule` and `verify`.
+    Setting<ZoneId> BACKUP_TIMEZONE = label("backup.timezone", TIME_ZONE, DEPLOYER, VOLUME, SWARM)
+            .orElse("UTC")
+            .visible();
     /// How a backup [becomes consistent](backups.md#methods): `snapshot`, `pause`, `dump` or `live`.
-    BACKUP_BY("backup.by"),
+    Setting<Method> BACKUP_BY = label("backup.by", oneOf(Method.values()), DEPLOYER, VOLUME);
     /// A shell command that runs in the task's container. The backup saves its output instead of the files. A
     /// dump that writes nothing for five minutes has failed.
-    BACKUP_DUMP("backup.dump"),
+    Setting<String> BACKUP_DUMP = label("backup.dump", COMMAND, DEPLOYER, VOLUME);
     /// A shell command that reads the output of `dump` during a restore.
-    BACKUP_LOAD("backup.load"),
-    /// Which snapshots to keep: numbers for `last`, `hourly`, `daily`, `weekly`, `monthly` and `yearly`, as
-    /// in `daily=7,weekly=4`. Each backup then deletes all other snapshots. `last` is 3 unless you give it.
-    /// Without this label, all snapshots stay.
-    BACKUP_KEEP("backup.keep"),
+    Setting<String> BACKUP_LOAD = label("backup.load", COMMAND, DEPLOYER, VOLUME);
+    /// Which snapshots to keep: numbers for `last`, `hourly`, `daily`, `weekly`, `monthly` and `yearly`, as in
+    /// `daily=7,weekly=4`. Each backup then deletes all other snapshots. `last` is 3 unless you give it. Without
+    /// this label, all snapshots stay.
+    Setting<Map<String, Integer>> BACKUP_KEEP = label("backup.keep", VolumeSettings.RETENTION, DEPLOYER, VOLUME, SWARM)
+            .visible();
     /// When to [prove the last backup](../guides/back-up-a-volume.md#prove-the-backup), in the form of
     /// `schedule`.
-    BACKUP_VERIFY("backup.verify"),
+    Setting<Cron> BACKUP_VERIFY = label("backup.verify", CRON, DEPLOYER, VOLUME).needs(BACKUP_TO);
     /// A shell command that must succeed on the restored copy. Without this label, the service's health check
     /// must.
-    BACKUP_CHECK("backup.check"),
-
-    /// The services that must reach a condition before a task starts, as JSON:
-    /// `{"shop_db":{"condition":"service_healthy"}}`. `panal stack deploy` writes it from `depends_on`.
-    DEPENDS_ON("depends-on"),
-    /// Commands around a task's life, as JSON: `{"pre_start":[{"command":["migrate"]}]}`.
-    /// `panal stack deploy` writes it from `pre_start`, `post_start` and `pre_stop`.
-    HOOKS("hooks"),
-    /// When a job runs, as JSON: `{"cron":"0 3 * * *","time_zone":"Europe/Madrid"}`. `panal stack deploy`
-    /// writes it from `triggers`.
-    SCHEDULE("schedule"),
-    /// Settings of `docker run` that services lack, as JSON with the names of the API's `HostConfig`:
-    /// `{"ShmSize":67108864}`. `panal stack deploy` writes it from keys such as `shm_size` and `devices`.
-    HOST("host");
-
-    private final String key;
-
-    Label(String ending) {
-        this.key = "io.panal." + ending;
-    }
-
-    /// Such as `io.panal.scale.min`.
-    public String key() {
-        return key;
-    }
-
-    /// The rest of each key that begins with a prefix, in the order of the constants.
-    public static List<String> below(String prefix) {
-        return Stream.of(values())
-                .filter(label -> label.key.startsWith(prefix))
-                .map(label -> label.key.substring(prefix.length()))
-                .toList();
-    }
+    Setting<String> BACKUP_CHECK = label("backup.check", COMMAND, DEPLOYER, VOLUME);
+    /// The services that must reach a condition before a task starts. `panal stack deploy` writes it from
+    /// `depends_on`.
+    Setting<Dependencies> DEPENDS_ON = label(
+            "depends-on",
+            json(Dependencies.class, "{\"shop_db\":{\"condition\":\"service_healthy\"}}"),
+            DEPLOYER,
+            SERVICE);
+    /// Commands around a task's life. `panal stack deploy` writes it from `pre_start`, `post_start` and
+    /// `pre_stop`.
+    Setting<Hooks> HOOKS =
+            label("hooks", json(Hooks.class, "{\"pre_start\":[{\"command\":[\"migrate\"]}]}"), DEPLOYER, SERVICE);
+    /// When a job runs. `panal stack deploy` writes it from `triggers`.
+    Setting<Schedule> SCHEDULE = label(
+            "schedule", json(Schedule.class, "{\"cron\":\"0 3 * * *\",\"time_zone\":\"UTC\"}"), DEPLOYER, SERVICE);
+    /// Settings of `docker run` that services lack, with the names of the API's `HostConfig`.
+    /// `panal stack deploy` writes it from keys such as `shm_size` and `devices`.
+    Setting<HostWishes> HOST = label("host", json(HostWishes.class, "{\"ShmSize\":67108864}"), DEPLOYER, SERVICE);
+    /// What of `io.panal.host` services may use. `panal swarm update --allow` writes it.
+    Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), ADMIN, SWARM)
+            .orElse("")
+            .visible();
+    /// The ACME directory from which routes get their certificates.
+    Setting<String> HTTPS_DIRECTORY =
+            label("https.directory", RouteLabels.DIRECTORY, ADMIN, SWARM).orElse(HttpsSettings.LETS_ENCRYPT);
+    /// PEM of the authorities that the directory's own certificate may come from, beside the host's.
+    Setting<String> HTTPS_DIRECTORY_CA = label("https.directory-ca", TEXT, ADMIN, SWARM);
+    /// The directory whose terms the administrator has accepted.
+    Setting<String> HTTPS_ACCEPTED = label("https.accepted", RouteLabels.DIRECTORY, ADMIN, SWARM);
+    /// The contact for a new account at the directory.
+    Setting<String> HTTPS_EMAIL = label("https.email", RouteLabels.EMAIL, ADMIN, SWARM);
+    /// Names the secret for external account binding (RFC 8555, 7.3.4).
+    Setting<String> HTTPS_EAB = label("https.eab", SECRET_NAME, ADMIN, SWARM);
+    /// Names the secret with which the leader changes the DNS zone NAME.
+    Setting<String> HTTPS_DNS = label("https.dns.NAME", SECRET_NAME, ADMIN, SWARM);
+    /// Whether the leader tries a name itself before it orders a certificate.
+    Setting<Boolean> HTTPS_CHECK_NAMES =
+            label("https.check-names", BOOLEAN, ADMIN, SWARM).orElse("true");
+    /// Whether Traefik's labels give routes too.
+    Setting<Boolean> HTTPS_TRAEFIK_LABELS =
+            label("https.traefik-labels", BOOLEAN, ADMIN, SWARM).orElse("false");
+    /// Traefik's entry points that everybody may use. Another may be a port of a private network.
+    Setting<List<String>> HTTPS_TRAEFIK_ENTRYPOINTS = label(
+                    "https.traefik-entrypoints", TEXT.map(ValueType::split), ADMIN, SWARM)
+            .orElse("web,websecure,http,https");
+    /// The networks of the peers that may say who their client is.
+    Setting<List<String>> HTTPS_TRUSTED_PROXIES =
+            label("https.trusted-proxies", RouteLabels.NETWORKS, ADMIN, SWARM).orElse("");
+    /// Whether the trusted proxies speak the PROXY protocol.
+    Setting<Boolean> HTTPS_PROXY_PROTOCOL =
+            label("https.proxy-protocol", BOOLEAN, ADMIN, SWARM).orElse("false");
+    /// The connections, and open requests, of one client on a node. Otherwise the node's memory decides.
+    Setting<Integer> HTTPS_CLIENT_LIMIT = label("https.client-limit", LIMIT, ADMIN, SWARM);
+    /// Makes the address in a secret a [receiver of alerts](alerts.md), and chooses the form of its messages.
+    Setting<String> ALERT_FORMAT =
+            label("alert.format", oneOf(List.of("json", "slack", "alertmanager", "ping")), ADMIN, SECRET);
+    /// How long a problem must last before it is sent (30 seconds), or the time between two pings (a minute).
+    Setting<Duration> ALERT_PERIOD =
+            label("alert.period", DURATION, ADMIN, SECRET).needs(ALERT_FORMAT);
+    /// Marks a secret that `panal alert add` has made, and that `panal alert rm` therefore removes.
+    Setting<Boolean> ALERT_OWNED = label("alert.owned", BOOLEAN, ADMIN, SECRET).orElse("false");
+    /// The name that this version of a file has in its stack.
+    Setting<String> VERSION_OF = label("version-of", TEXT, DEPLOYER, SECRET, CONFIG);
+    /// The source of the mount whose files this object contains.
+    Setting<String> COPY_OF = label("copy-of", TEXT, DEPLOYER, SECRET, CONFIG);
+    /// Marks the compose file that the dashboard keeps for a stack.
+    Setting<String> STACK_FILE = label("stack-file", TEXT, DEPLOYER, CONFIG);
 }

@@ -1,14 +1,58 @@
 package io.panal.core.model;
 
+import io.panal.core.setting.LabelPlace;
+import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// Sorts string maps by key, as the Engine API prints them.
-final class Labels {
-    private Labels() {}
+/// An immutable map of labels, sorted as the Engine API prints it, that keeps what [Settings] has made of it.
+///
+/// Copies of a spec share it, so the labels of an object in the view are parsed once, and none of that is stored.
+final class Labels extends AbstractMap<String, String> {
+    private final Map<String, String> texts;
+    private final LabelPlace place;
 
-    static Map<String, String> sorted(Map<String, String> labels) {
-        return labels.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(labels));
+    /// Parsed at the first use. Two threads may both do that: the results are equal, and their fields are final.
+    private @Nullable Settings settings;
+
+    private Labels(Map<String, String> texts, LabelPlace place) {
+        this.texts = sorted(texts);
+        this.place = place;
+    }
+
+    static Labels of(Map<String, String> texts, LabelPlace place) {
+        return texts instanceof Labels labels && labels.place == place ? labels : new Labels(texts, place);
+    }
+
+    /// For maps without settings.
+    static Map<String, String> sorted(Map<String, String> texts) {
+        return texts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(texts));
+    }
+
+    Settings settings() {
+        Settings parsed = settings;
+        if (parsed == null) {
+            parsed = new Settings(texts, place);
+            settings = parsed;
+        }
+        return parsed;
+    }
+
+    @Override
+    public Set<Map.Entry<String, String>> entrySet() {
+        return texts.entrySet();
+    }
+
+    @Override
+    public @Nullable String get(Object key) {
+        return texts.get(key);
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return texts.containsKey(key);
     }
 }

@@ -25,20 +25,6 @@ public record Route(
         String path,
         int port,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules) {
-    /// The label of a service with its routes: `shop.example.com:8080, example.com/api:9000`.
-    public static final String LABEL = "io.panal.https";
-
-    /// The label of a service that names a secret with its own certificate and key.
-    public static final String CERTIFICATE = LABEL + ".certificate";
-
-    /// The label that names a secret with lines of htpasswd.
-    public static final String USERS = LABEL + ".users";
-
-    public static final List<String> SECRET_LABELS = List.of(CERTIFICATE, USERS);
-    /// For a [#LABEL] among the labels of containers.
-    public static final String MISPLACED =
-            LABEL + " must be a label of the service, under deploy.labels, not of its containers";
-
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+(/?(?<=.)[*$])?");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
@@ -118,7 +104,7 @@ public record Route(
                 host.toLowerCase(Locale.ROOT), path.endsWith("/") ? path.substring(0, path.length() - 1) : path, port);
     }
 
-    /// Reads the value of [#LABEL].
+    /// Reads the value of [Label#HTTPS].
     ///
     /// @throws IllegalArgumentException with a message for the user
     public static List<Route> parse(String text) {
@@ -194,14 +180,6 @@ public record Route(
 
     public boolean isGuarded() {
         return rules.stream().anyMatch(RouteRule::isGuard);
-    }
-
-    /// The entries of a list with commas.
-    static List<String> list(String text) {
-        return Stream.of(text.split(",", -1))
-                .map(String::strip)
-                .filter(entry -> !entry.isEmpty())
-                .toList();
     }
 
     /// Whether a host is below a domain that no public authority certifies (RFC 6761, and ICANN's `.internal`).

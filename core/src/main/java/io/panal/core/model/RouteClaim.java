@@ -26,18 +26,6 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
         routers = List.copyOf(routers);
     }
 
-    /// Panal's own label replaces all of Traefik's.
-    public static RouteClaim of(Map<String, String> labels) {
-        if (!labels.containsKey(Route.LABEL)) {
-            return TraefikLabels.claim(labels);
-        }
-        try {
-            return new RouteClaim(new RouteLabels(labels).routes(), false, "", List.of());
-        } catch (IllegalArgumentException wrong) {
-            return NONE.refused(String.valueOf(wrong.getMessage()));
-        }
-    }
-
     public RouteClaim refused(String why) {
         return new RouteClaim(List.of(), isOfTraefik, why, routers);
     }
@@ -67,14 +55,14 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
         Stream<String> ofTraefik = readsTraefik
                 ? TraefikMiddleware.allOf(labels).values().stream().flatMap(own -> own.authAddress().stream())
                 : Stream.empty();
-        return Stream.concat(Stream.ofNullable(labels.get(RouteLabels.AUTH)), ofTraefik)
-                .flatMap(address -> {
-                    try {
-                        return Stream.of(RouteRule.ForwardAuth.parse(address, List.of()));
-                    } catch (IllegalArgumentException shownAtItsRoutes) {
-                        return Stream.empty();
-                    }
-                })
+        Stream<RouteRule.ForwardAuth> parsed = ofTraefik.flatMap(address -> {
+            try {
+                return Stream.of(RouteRule.ForwardAuth.parse(address, List.of()));
+            } catch (IllegalArgumentException shownAtItsRoutes) {
+                return Stream.empty();
+            }
+        });
+        return Stream.concat(Settings.ofService(labels).find(Label.HTTPS_AUTH).stream(), parsed)
                 .toList();
     }
 }

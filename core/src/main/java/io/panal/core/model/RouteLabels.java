@@ -1,80 +1,91 @@
 package io.panal.core.model;
 
-import io.panal.core.text.Booleans;
+import io.panal.core.setting.Setting;
+import io.panal.core.setting.ValueType;
 import io.panal.core.text.Durations;
-import io.panal.core.text.Printable;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/// Reads Panal's own labels of a service's routes. Methods throw `IllegalArgumentException` with a message for the
-/// user.
-record RouteLabels(Map<String, String> labels) {
-    static final String PREFIX = Route.LABEL + ".";
-    static final String AUTH = PREFIX + "auth";
+/// The types of the labels about routes, and the routes that their values add up to.
+record RouteLabels(Settings settings) {
+    static final ValueType<List<Route>> ROUTES = new ValueType<>(
+            "names with ports", "shop.example.com:8080", "[^:,]+:[0-9]+\\s*(,[^:,]+:[0-9]+\\s*)*", Route::parse);
+    static final ValueType<List<String>> NETWORKS =
+            new ValueType<>("a network", "192.0.2.0/24", "[0-9A-Fa-f.:/]+", RouteRule.Allow::network).list();
+    static final ValueType<List<String>> HOSTS =
+            ValueType.text("a host name", "www.example.com", "[\\w*.-]+").list();
+    static final ValueType<List<String>> HEADER_NAMES =
+            ValueType.text("a header's name", "X-User", "[\\w.-]+").list();
+    static final ValueType<String> HEADER = ValueType.text("one line of ASCII characters", "no-store", "[ -~]*");
+    static final ValueType<RouteRule> RATE =
+            ValueType.of("a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::rate);
+    static final ValueType<RouteRule.ForwardAuth> AUTH = new ValueType<>(
+            "SERVICE:PORT/PATH",
+            "login:4180/",
+            "(http://)?[\\w-]+(:[0-9]+)?(/.*)?",
+            address -> RouteRule.ForwardAuth.parse(address, List.of()));
+    static final ValueType<String> EMAIL =
+            ValueType.text("an email address", "ana@example.com", "[\\w.+'-]+@[A-Za-z0-9.-]+");
+    static final ValueType<String> DIRECTORY = ValueType.text(
+            "the address of an ACME directory by HTTPS",
+            HttpsSettings.LETS_ENCRYPT,
+            "https://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[\\w./~=?&-]*)?");
 
-    private static final List<String> NAMES = Label.below(PREFIX);
-    private static final Pattern RATE = Pattern.compile("([1-9][0-9]{0,8})/([0-9]*+)([smh])");
-
-    /// Their passwords are still missing, and their auth service has its name as it is written.
-    List<Route> routes() {
-        labels.keySet().stream().filter(label -> label.startsWith(PREFIX)).forEach(this::requireKnown);
-        List<Route> named = read(Route.LABEL, Route::parse).orElse(List.of());
-        if (named.isEmpty()) {
-            return named;
+    /// Panal's own label replaces all of Traefik's. The routes lack their passwords, and their auth service has its
+    /// name as it is written.
+    RouteClaim claim(Map<String, String> labels) {
+        String key = Label.HTTPS.key();
+        if (!labels.containsKey(key)) {
+            return TraefikLabels.claim(labels);
         }
-        int count = named.size()
-                + Route.list(labels.getOrDefault(PREFIX + "redirect-from", "")).size();
-        Route.requireWeight(count
-                * Route.weight(labels.entrySet().stream()
-                        .filter(label -> label.getKey().startsWith(PREFIX)
-                                && !label.getKey().endsWith("redirect-from"))));
+        Optional<List<Route>> routes =
+                settings.find(Label.HTTPS).flatMap(named -> settings.checked(key, () -> routes(named, labels)));
+        return settings.errorBelow(key)
+                .map(error -> RouteClaim.NONE.refused(error.message()))
+                .orElseGet(() -> new RouteClaim(routes.orElseThrow(), false, "", List.of()));
+    }
+
+    private List<Route> routes(List<Route> named, Map<String, String> labels) {
+        String redirects = Label.HTTPS_REDIRECT_FROM.key();
+        List<String> hosts = settings.find(Label.HTTPS_REDIRECT_FROM).orElse(List.of());
+        long weight = Route.weight(labels.entrySet().stream()
+                .filter(label -> label.getKey().startsWith(Label.HTTPS + ".") && !redirects.equals(label.getKey())));
+        Route.requireWeight((named.size() + hosts.size()) * weight);
         // First, so that refusals have the headers too.
-        List<RouteRule> first = new ArrayList<>(headers("response-header.", RouteRule.ResponseHeader::new));
-        read(PREFIX + "allow", text -> new RouteRule.Allow(Route.list(text))).ifPresent(first::add);
-        read(PREFIX + "rate-limit", RouteLabels::rate).ifPresent(first::add);
-        List<Route> routes = named.stream()
-                .map(route -> route.withRules(rules(first, route)))
-                .toList();
-        return read(PREFIX + "redirect-from", text -> withRedirects(routes, first, Route.list(text)))
-                .orElse(routes);
+        List<RouteRule> first = headers(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
+        settings.find(Label.HTTPS_ALLOW).ifPresent(first::add);
+        settings.find(Label.HTTPS_RATE_LIMIT).ifPresent(first::add);
+        List<String> copied = settings.find(Label.HTTPS_AUTH_HEADERS).orElse(List.of());
+        Optional<RouteRule> auth = settings.find(Label.HTTPS_AUTH)
+                .flatMap(asked -> settings.checked(
+                        Label.HTTPS_AUTH_HEADERS.key(),
+                        () -> new RouteRule.ForwardAuth(asked.service(), asked.port(), asked.path(), copied)));
+        List<RouteRule> last = headers(Label.HTTPS_REQUEST_HEADER, RouteRule.RequestHeader::new);
+        if (settings.value(Label.HTTPS_COMPRESS)) {
+            last.add(new RouteRule.Compress());
+        }
+        List<Route> routes =
+                named.stream().map(route -> withRules(route, first, auth, last)).toList();
+        return hosts.isEmpty()
+                ? routes
+                : settings.checked(redirects, () -> withRedirects(routes, first, hosts))
+                        .orElse(routes);
     }
 
-    private void requireKnown(String label) {
-        String name = label.substring(PREFIX.length());
-        if (!NAMES.contains(name.replaceFirst("(?s)-header\\..*", "-header.NAME"))) {
-            throw new IllegalArgumentException("label %s is not known: those below %s are %s"
-                    .formatted(Printable.line(label, 200), Route.LABEL, String.join(", ", NAMES)));
-        }
-        String needed = name.equals("auth.headers") ? AUTH : Route.LABEL;
-        // A certificate also serves the routes of Traefik's labels.
-        if (!labels.containsKey(needed) && !label.equals(Route.CERTIFICATE)) {
-            throw new IllegalArgumentException(
-                    "the label %s needs the label %s".formatted(Printable.line(label, 200), needed));
-        }
-    }
-
-    private List<RouteRule> rules(List<RouteRule> first, Route route) {
+    private Route withRules(Route route, List<RouteRule> first, Optional<RouteRule> auth, List<RouteRule> last) {
         List<RouteRule> rules = new ArrayList<>(first);
-        if (labels.containsKey(Route.USERS)) {
+        if (settings.find(Label.HTTPS_USERS).isPresent()) {
             rules.add(new RouteRule.Passwords(List.of(), route.host(), ""));
         }
-        List<String> copied = Route.list(labels.getOrDefault(AUTH + ".headers", ""));
-        read(AUTH, address -> RouteRule.ForwardAuth.parse(address, copied)).ifPresent(rules::add);
-        if (isOn("strip-prefix") && !route.path().isEmpty()) {
+        auth.ifPresent(rules::add);
+        if (settings.value(Label.HTTPS_STRIP_PREFIX) && !route.path().isEmpty()) {
             rules.add(new RouteRule.StripPrefix(List.of(route.plainPath())));
         }
-        rules.addAll(headers("request-header.", RouteRule.RequestHeader::new));
-        if (isOn("compress")) {
-            rules.add(new RouteRule.Compress());
-        }
-        return rules;
+        rules.addAll(last);
+        return route.withRules(rules);
     }
 
     private static List<Route> withRedirects(List<Route> routes, List<RouteRule> first, List<String> hosts) {
@@ -90,40 +101,18 @@ record RouteLabels(Map<String, String> labels) {
         return Route.distinct(all);
     }
 
-    private static RouteRule rate(String text) {
-        Matcher parts = RATE.matcher(text);
-        Duration period = Optional.of(parts)
-                .filter(Matcher::matches)
-                .flatMap(_ -> Durations.parse((parts.group(2).isEmpty() ? "1" : parts.group(2)) + parts.group(3)))
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "%s is no rate such as 20/s or 100/5m".formatted(Route.quoted(text))));
-        int requests = Integer.parseInt(parts.group(1));
-        return new RouteRule.RateLimit(period.dividedBy(requests), requests);
+    private static Optional<RouteRule> rate(String text) {
+        String[] parts = text.split("/", 2);
+        int requests = Integer.parseInt(parts[0]);
+        return Durations.parse((parts[1].length() == 1 ? "1" : "") + parts[1])
+                .map(period -> new RouteRule.RateLimit(period.dividedBy(requests), requests));
     }
 
-    private List<RouteRule> headers(String kind, BiFunction<String, String, RouteRule> rule) {
-        String prefix = PREFIX + kind;
-        return labels.keySet().stream()
-                .filter(label -> label.startsWith(prefix))
-                .sorted()
-                .flatMap(label -> read(label, value -> rule.apply(label.substring(prefix.length()), value)).stream())
-                .toList();
-    }
-
-    private boolean isOn(String name) {
-        return read(
-                        PREFIX + name,
-                        text -> Booleans.parse(text)
-                                .orElseThrow(() -> new IllegalArgumentException("write true or false")))
-                .orElse(false);
-    }
-
-    private <T> Optional<T> read(String label, Function<String, T> parser) {
-        try {
-            return Optional.ofNullable(labels.get(label)).map(String::strip).map(parser);
-        } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(
-                    "label %s: %s".formatted(Printable.line(label, 200), wrong.getMessage()), wrong);
-        }
+    private List<RouteRule> headers(Setting<String> setting, BiFunction<String, String, RouteRule> rule) {
+        List<RouteRule> rules = new ArrayList<>();
+        settings.byName(setting)
+                .forEach((name, value) -> settings.checked(setting.keyFor(name), () -> rule.apply(name, value))
+                        .ifPresent(rules::add));
+        return rules;
     }
 }

@@ -1,15 +1,10 @@
 package io.panal.core.model;
 
 import io.panal.core.codec.Since;
-import io.panal.core.text.Durations;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /// What the labels `io.panal.scale.*` of a service say.
 ///
@@ -20,11 +15,6 @@ import java.util.regex.Pattern;
 @Since("0.2.0")
 public record ScalePolicy(long min, long max, Measure measure, double target, Duration idle, Duration cooldown) {
     public static final String PREFIX = "io.panal.scale.";
-    public static final String MIN = PREFIX + "min";
-    public static final String MAX = PREFIX + "max";
-    public static final List<String> KEYS = Label.below(PREFIX);
-    private static final Pattern COUNT = Pattern.compile("[0-9]{1,9}");
-    private static final Pattern AMOUNT = Pattern.compile("[0-9]{0,6}\\.?[0-9]{1,3}");
 
     public enum Measure {
         /// Open and waiting requests at the proxies of all nodes.
@@ -33,82 +23,39 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
         CPU
     }
 
-    /// Empty without such labels, and for those that this release cannot read.
-    public static Optional<ScalePolicy> of(Map<String, String> labels) {
-        try {
-            return labels.containsKey(MAX) ? checked(labels) : Optional.empty();
-        } catch (IllegalArgumentException _) {
+    /// Empty without such labels, or if the settings have an error among them.
+    static Optional<ScalePolicy> of(Settings settings) {
+        if (settings.find(Label.SCALE_MAX).isEmpty()
+                || settings.errorBelow(PREFIX).isPresent()) {
             return Optional.empty();
         }
-    }
-
-    /// @throws IllegalArgumentException with the reason for the user
-    static Optional<ScalePolicy> checked(Map<String, String> labels) {
-        Map<String, String> own = new TreeMap<>();
-        labels.forEach((name, value) -> {
-            if (name.startsWith(PREFIX)) {
-                String key = name.substring(PREFIX.length());
-                require(KEYS.contains(key), key, "it is not known; the others are " + String.join(", ", KEYS));
-                own.put(key, value.strip());
-            }
-        });
-        if (own.isEmpty()) {
-            return Optional.empty();
-        }
-        require(own.containsKey("max"), "max", "it is missing: say how many tasks the service may have");
-        long min = count(own, "min");
-        long max = count(own, "max");
-        require(max >= min, "max", "it is below min");
-        require(max > 0, "max", "it must be at least 1");
-        require(min == 0 || !own.containsKey("idle"), "idle", "only a service with min 0 sleeps");
-        boolean isCpu = own.containsKey("cpu");
-        boolean isRequests = own.containsKey("requests");
-        require(!(isCpu && isRequests), "cpu", "a service has one measure: remove cpu or requests");
-        require(
-                isCpu || isRequests || (min == 0 && max == 1),
-                "max",
-                "it needs a measure: add " + PREFIX + "requests (open requests for each task) or " + PREFIX
-                        + "cpu (cores for each task)");
-        return Optional.of(new ScalePolicy(
+        long min = settings.value(Label.SCALE_MIN);
+        long max = settings.value(Label.SCALE_MAX);
+        Optional<Double> cpu = settings.find(Label.SCALE_CPU);
+        Optional<Double> requests = settings.find(Label.SCALE_REQUESTS);
+        settings.require(max >= min, Label.SCALE_MAX, "it is below min");
+        settings.require(max > 0, Label.SCALE_MAX, "it must be at least 1");
+        settings.require(
+                min == 0 || settings.find(Label.SCALE_IDLE).isEmpty(),
+                Label.SCALE_IDLE,
+                "only a service with min 0 sleeps");
+        settings.require(
+                cpu.isEmpty() || requests.isEmpty(),
+                Label.SCALE_CPU,
+                "a service has one measure: remove cpu or requests");
+        settings.require(
+                cpu.isPresent() || requests.isPresent() || (min == 0 && max == 1),
+                Label.SCALE_MAX,
+                "it needs a measure: add %s (open requests for each task) or %s (cores for each task)"
+                        .formatted(Label.SCALE_REQUESTS, Label.SCALE_CPU));
+        var policy = new ScalePolicy(
                 min,
                 max,
-                isCpu ? Measure.CPU : Measure.REQUESTS,
-                target(own, isCpu ? "cpu" : "requests"),
-                duration(own, "idle", "15m"),
-                duration(own, "cooldown", "5m")));
-    }
-
-    private static long count(Map<String, String> own, String key) {
-        String text = own.getOrDefault(key, "1");
-        require(COUNT.matcher(text).matches(), key, "write a whole number, such as 2");
-        return Long.parseLong(text);
-    }
-
-    private static double target(Map<String, String> own, String key) {
-        String text = own.get(key);
-        if (text == null) {
-            return Double.POSITIVE_INFINITY;
-        }
-        require(
-                AMOUNT.matcher(text).matches() && Double.parseDouble(text) > 0,
-                key,
-                key.equals("cpu")
-                        ? "write the cores for each task, such as 0.7"
-                        : "write the open requests for each task, such as 20");
-        return Double.parseDouble(text);
-    }
-
-    private static Duration duration(Map<String, String> own, String key, String otherwise) {
-        Optional<Duration> time = Durations.parse(own.getOrDefault(key, otherwise))
-                .filter(given -> given.toSeconds() >= 1 && given.compareTo(Duration.ofDays(7)) <= 0);
-        require(time.isPresent(), key, "write a time from 1s to 168h, such as " + otherwise);
-        return time.orElseThrow();
-    }
-
-    private static void require(boolean holds, String key, String why) {
-        if (!holds) {
-            throw new IllegalArgumentException("label %s%s: %s".formatted(PREFIX, key, why));
-        }
+                cpu.isPresent() ? Measure.CPU : Measure.REQUESTS,
+                cpu.or(() -> requests).orElse(Double.POSITIVE_INFINITY),
+                settings.value(Label.SCALE_IDLE),
+                settings.value(Label.SCALE_COOLDOWN));
+        return settings.errorBelow(PREFIX).isEmpty() ? Optional.of(policy) : Optional.empty();
     }
 
     public boolean maySleep() {

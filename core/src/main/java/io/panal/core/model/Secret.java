@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.setting.LabelPlace;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ public record Secret(Id<Secret> id, Meta meta, SecretSpec spec) implements Store
             Optional<ContainerSpec.Mount.LogDriverLike> driver,
             Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         public SecretSpec {
-            labels = Labels.sorted(labels);
+            labels = Labels.of(labels, LabelPlace.SECRET);
         }
     }
 

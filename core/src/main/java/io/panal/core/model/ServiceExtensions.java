@@ -27,71 +27,19 @@ import java.util.stream.Collectors;
 /// @param host access of the container to its host; [HostWishes#NONE] for the normal isolation
 public record ServiceExtensions(
         Map<String, Dependency> dependsOn, Hooks hooks, Optional<Schedule> schedule, HostWishes host) {
-    /// The prefix of all of Panal's labels.
-    public static final String PREFIX = "io.panal.";
-
     public static final ServiceExtensions NONE =
             new ServiceExtensions(Map.of(), Hooks.NONE, Optional.empty(), HostWishes.NONE);
-
-    private static final String DEPENDS_ON = Label.DEPENDS_ON.key();
-    private static final String HOOKS = Label.HOOKS.key();
-    private static final String SCHEDULE = Label.SCHEDULE.key();
-    private static final String HOST = Label.HOST.key();
-    private static final List<String> SUBJECTS = List.of(DEPENDS_ON, HOOKS, SCHEDULE, HOST);
 
     public ServiceExtensions {
         dependsOn = dependsOn.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(dependsOn));
     }
 
-    /// Reads the settings from a service's labels. Other labels are ignored.
-    ///
-    /// @throws Malformed if a label with [#PREFIX] is invalid
-    public static ServiceExtensions of(Map<String, String> labels) {
-        if (labels.keySet().stream().noneMatch(name -> name.startsWith(PREFIX))) {
-            return NONE;
-        }
-        for (String name : labels.keySet()) {
-            if (name.startsWith(PREFIX)
-                    && !SUBJECTS.contains(name)
-                    && !name.startsWith(ScalePolicy.PREFIX)
-                    && !(name + ".").startsWith(RouteLabels.PREFIX)) {
-                throw new Malformed("label %s is not known: the labels with the prefix %s are %s, %s, %s*"
-                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), Route.LABEL, ScalePolicy.PREFIX));
-            }
-        }
-        try {
-            var _ = new RouteLabels(labels).routes();
-            var _ = ScalePolicy.checked(labels);
-        } catch (IllegalArgumentException wrong) {
-            throw new Malformed(String.valueOf(wrong.getMessage()));
-        }
+    static ServiceExtensions of(Settings settings) {
         return new ServiceExtensions(
-                read(labels, DEPENDS_ON, Dependencies.class)
-                        .map(Dependencies::services)
-                        .orElse(Map.of()),
-                read(labels, HOOKS, Hooks.class).orElse(Hooks.NONE),
-                read(labels, SCHEDULE, Schedule.class),
-                read(labels, HOST, HostWishes.class).orElse(HostWishes.NONE));
-    }
-
-    /// The same of labels that were never checked: those that cannot be read are passed over.
-    public static ServiceExtensions readable(Map<String, String> labels) {
-        Map<String, String> readable = new TreeMap<>();
-        for (String name : SUBJECTS) {
-            String text = labels.get(name);
-            if (text != null && isReadable(name, text)) {
-                readable.put(name, text);
-            }
-        }
-        return readable.isEmpty() ? NONE : of(readable);
-    }
-
-    private static boolean isReadable(String name, String text) {
-        try {
-            return !of(Map.of(name, text)).equals(NONE);
-        } catch (Malformed _) {
-            return false;
-        }
+                settings.find(Label.DEPENDS_ON).map(Dependencies::services).orElse(Map.of()),
+                settings.find(Label.HOOKS).orElse(Hooks.NONE),
+                settings.find(Label.SCHEDULE),
+                settings.find(Label.HOST).orElse(HostWishes.NONE));
     }
 
     /// What each task of the service is to know of it.
@@ -100,28 +48,18 @@ public record ServiceExtensions(
         return own.equals(TaskExtensions.NONE) ? Optional.empty() : Optional.of(own);
     }
 
-    private static <T> Optional<T> read(Map<String, String> labels, String name, Class<T> type) {
-        return Optional.ofNullable(labels.get(name)).map(text -> {
-            try {
-                return Codec.JSON.readWhole(text.getBytes(StandardCharsets.UTF_8), type);
-            } catch (Codec.Malformed wrong) {
-                throw new Malformed("label %s cannot be read: %s".formatted(name, wrong.getMessage()));
-            }
-        });
-    }
-
     /// The labels for these settings. Settings with default values have no label.
     public Map<String, String> labels() {
         Map<String, String> labels = new TreeMap<>();
         if (!dependsOn.isEmpty()) {
-            labels.put(DEPENDS_ON, text(new Dependencies(dependsOn)));
+            labels.put(Label.DEPENDS_ON.key(), text(new Dependencies(dependsOn)));
         }
         if (!hooks.equals(Hooks.NONE)) {
-            labels.put(HOOKS, text(hooks));
+            labels.put(Label.HOOKS.key(), text(hooks));
         }
-        schedule.ifPresent(wanted -> labels.put(SCHEDULE, text(wanted)));
+        schedule.ifPresent(wanted -> labels.put(Label.SCHEDULE.key(), text(wanted)));
         if (!host.equals(HostWishes.NONE)) {
-            labels.put(HOST, text(host));
+            labels.put(Label.HOST.key(), text(host));
         }
         return Collections.unmodifiableMap(labels);
     }
@@ -131,9 +69,9 @@ public record ServiceExtensions(
     }
 
     /// The value of one label: an object with a field for each service.
-    private record Dependencies(@JsonValue Map<String, Dependency> services) {
+    public record Dependencies(@JsonValue Map<String, Dependency> services) {
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        Dependencies {}
+        public Dependencies {}
     }
 
     /// The condition that another service must reach.
@@ -290,14 +228,5 @@ public record ServiceExtensions(
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("\"%s\" is not one of %s"
                         .formatted(word, Arrays.stream(values).map(spelling).collect(Collectors.joining(", ")))));
-    }
-
-    /// One of Panal's labels is invalid. Users may see the message.
-    public static final class Malformed extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        Malformed(String why) {
-            super(why);
-        }
     }
 }

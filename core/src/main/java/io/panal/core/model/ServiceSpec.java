@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.panal.core.setting.LabelPlace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ public record ServiceSpec(
             1, Optional.empty(), FailureAction.PAUSE, Optional.of(Duration.ofSeconds(5)), 0, Order.STOP_FIRST);
 
     public ServiceSpec {
-        labels = Labels.sorted(labels);
+        labels = Labels.of(labels, LabelPlace.SERVICE);
         mode = mode == null ? Mode.REPLICATED_ONCE : mode;
         networks = List.copyOf(networks);
     }
@@ -37,10 +38,16 @@ public record ServiceSpec(
         return taskTemplate.networks().isEmpty() ? networks : taskTemplate.networks();
     }
 
-    /// What its labels say beyond Docker's specification. Labels that this release cannot read say nothing: a spec
-    /// may be older than the checks of new ones.
+    public Settings settings() {
+        return Settings.ofService(labels);
+    }
+
     public ServiceExtensions extensions() {
-        return ServiceExtensions.readable(labels);
+        return settings().extensions();
+    }
+
+    public List<ContainerSpec.Mount> mounts() {
+        return taskTemplate.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
     }
 
     /// 0 for a global service or a job.
@@ -49,7 +56,7 @@ public record ServiceSpec(
     }
 
     public Optional<ScalePolicy> scalePolicy() {
-        return mode instanceof Mode.Replicated ? ScalePolicy.of(labels) : Optional.empty();
+        return mode instanceof Mode.Replicated ? settings().scalePolicy() : Optional.empty();
     }
 
     /// The spec with so many replicas, within the limits of its [#scalePolicy]; the same spec if it has none.
@@ -65,12 +72,9 @@ public record ServiceSpec(
     }
 
     public RouteClaim routeClaim() {
-        RouteClaim claim = RouteClaim.of(labels);
+        RouteClaim claim = settings().routeClaim();
         if (!claim.equals(RouteClaim.NONE)) {
             return claim;
-        }
-        if (hasMisplacedRoutes()) {
-            return new RouteClaim(List.of(), false, Route.MISPLACED, List.of());
         }
         return !labels.containsKey(TraefikLabels.ENABLE)
                         && taskTemplate
@@ -79,15 +83,6 @@ public record ServiceSpec(
                                 .isPresent()
                 ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED, List.of())
                 : claim;
-    }
-
-    /// Whether only its containers have the label of routes.
-    public boolean hasMisplacedRoutes() {
-        return !labels.containsKey(Route.LABEL)
-                && taskTemplate
-                        .containerSpec()
-                        .filter(own -> own.labels().containsKey(Route.LABEL))
-                        .isPresent();
     }
 
     public List<PortConfig> ports() {

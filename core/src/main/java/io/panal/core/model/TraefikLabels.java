@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.setting.ValueType;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Printable;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class TraefikLabels {
             String shown = name.contains("constraint") || name.contains(".loadbalancer.") ? value : "...";
             problems.add(
                     "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
-                            .formatted(Route.quoted(written + "=" + shown), Route.LABEL));
+                            .formatted(Route.quoted(written + "=" + shown), Label.HTTPS));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));
         } else if (router.matches()) {
@@ -157,7 +158,7 @@ final class TraefikLabels {
     }
 
     private static List<String> entryPoints(Map<String, String> router) {
-        return Route.list(router.getOrDefault("entrypoints", ""));
+        return ValueType.split(router.getOrDefault("entrypoints", ""));
     }
 
     private static List<String> hosts(Map<String, String> router) {

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.setting.ValueType;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Durations;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public record TraefikMiddleware(Map<String, String> options) {
     }
 
     static List<String> names(String list) {
-        return Route.list(list.toLowerCase(Locale.ROOT)).stream()
+        return ValueType.split(list.toLowerCase(Locale.ROOT)).stream()
                 .map(TraefikLabels::local)
                 .toList();
     }
@@ -96,13 +97,13 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
         return switch (types.first()) {
             case "ipallowlist", "ipwhitelist" ->
-                List.of(new RouteRule.Allow(Route.list(text(types.first() + ".sourcerange"))));
+                List.of(new RouteRule.Allow(ValueType.split(text(types.first() + ".sourcerange"))));
             case "ratelimit" -> rateLimit();
             case "basicauth" -> passwords();
             case "forwardauth" ->
                 List.of(RouteRule.ForwardAuth.parse(
-                        text("forwardauth.address"), Route.list(text("forwardauth.authresponseheaders"))));
-            case "stripprefix" -> List.of(new RouteRule.StripPrefix(Route.list(text("stripprefix.prefixes"))));
+                        text("forwardauth.address"), ValueType.split(text("forwardauth.authresponseheaders"))));
+            case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(text("stripprefix.prefixes"))));
             case "redirectregex" -> redirect(host);
             case "headers" -> headers();
             case "compress" -> List.of(new RouteRule.Compress());
@@ -123,7 +124,7 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     private List<RouteRule> passwords() {
         var check = new RouteRule.Passwords(
-                Route.list(text("basicauth.users")),
+                ValueType.split(text("basicauth.users")),
                 options.getOrDefault("basicauth.realm", "traefik"),
                 text("basicauth.headerfield"));
         return isOn("basicauth.removeheader")

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.setting.LabelPlace;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ public record Volume(
         implements Stored<Volume> {
 
     public Volume {
-        labels = Labels.sorted(labels);
+        labels = Labels.of(labels, LabelPlace.VOLUME);
     }
 
     /// Where the data is.

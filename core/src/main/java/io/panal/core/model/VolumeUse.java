@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
-import io.panal.core.text.Booleans;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 /// @param name with its placeholders filled in
 /// @param isOfSlot whether the name contains the slot's number
 /// @param isPinned whether the slot's tasks must run where the volume is. They need not if the service has several
-///     tasks that mount this name, which then get a volume on each node, as in Docker; or if the label [#PIN] says so
+///     tasks that mount this name, which then get a volume on each node, as in Docker; or if its label says so
 /// @param mayFollow whether it only reads, and so runs where the volume is if another service has pinned that
 public record VolumeUse(
         String name,
@@ -26,13 +27,11 @@ public record VolumeUse(
         boolean isOfSlot,
         boolean isPinned,
         boolean mayFollow) {
-    /// The label of a volume that switches pinning off, with the value `false`.
-    public static final String PIN = "io.panal.volume.pin";
-
-    /// The label of a volume that allows several writers, with the value `many`. They all run on its node.
-    public static final String WRITERS = "io.panal.volume.writers";
-
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
+
+    public VolumeUse {
+        labels = Labels.of(labels, LabelPlace.VOLUME);
+    }
 
     /// @param spec the service's present template, or that of one of its tasks
     public static List<VolumeUse> of(Service service, TaskSpec spec, int slot) {
@@ -41,7 +40,6 @@ public record VolumeUse(
         return mounts.isEmpty()
                 ? List.of()
                 : mounts.stream()
-                        .filter(VolumeUse::isNamedAndLocal)
                         .flatMap(mount -> of(service, mount, slot).stream())
                         .toList();
     }
@@ -91,7 +89,8 @@ public record VolumeUse(
                 .toList();
     }
 
-    /// The host's directory in which a volume with `o: bind` keeps a task's data, unless [#PIN] lets the task leave it.
+    /// The host's directory in which a volume with `o: bind` keeps a task's data, unless a label lets the task leave
+    /// it.
     public static Optional<String> boundData(ContainerSpec.Mount mount) {
         boolean isKept = !mount.readOnly()
                 && mount.volumeOptions()
@@ -122,12 +121,12 @@ public record VolumeUse(
 
     /// Whether the labels of a volume allow it to be pinned.
     public static boolean allowsPinning(Map<String, String> labels) {
-        return Booleans.parse(labels.getOrDefault(PIN, "true")).orElse(true);
+        return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_PIN);
     }
 
     /// Whether the labels of a volume allow several tasks to write to it at once.
     public static boolean allowsWriters(Map<String, String> labels) {
-        return labels.getOrDefault(WRITERS, "").equals("many");
+        return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_WRITERS) == VolumeSettings.Writers.MANY;
     }
 
     /// Whether several tasks write under this name, each on its own node, without a label that asks for that.
@@ -150,10 +149,12 @@ public record VolumeUse(
                         .isEmpty();
     }
 
-    private static Optional<VolumeUse> of(Service service, ContainerSpec.Mount mount, int slot) {
-        Map<String, String> labels = mount.volumeOptions()
-                .map(ContainerSpec.Mount.VolumeOptions::labels)
-                .orElse(Map.of());
+    /// Empty unless the mount is of a named local volume.
+    public static Optional<VolumeUse> of(Service service, ContainerSpec.Mount mount, int slot) {
+        if (!isNamedAndLocal(mount)) {
+            return Optional.empty();
+        }
+        Map<String, String> labels = mount.volumeLabels();
         boolean hasSlots = service.spec().mode() instanceof ServiceSpec.Mode.Replicated;
         Optional<String> common = mount.source().contains("{{")
                 ? TaskTemplate.ofSlot(service, 0).expand(mount.source())
@@ -180,9 +181,8 @@ public record VolumeUse(
         }
         TaskTemplate template = TaskTemplate.ofSlot(service, slot);
         Map<String, String> filled = new TreeMap<>(labels);
-        filled.replaceAll((name, value) -> name.startsWith(ServiceExtensions.PREFIX)
-                ? value
-                : template.expand(value).orElse(value));
+        filled.replaceAll((name, value) ->
+                name.startsWith(Setting.PREFIX) ? value : template.expand(value).orElse(value));
         return filled;
     }
 

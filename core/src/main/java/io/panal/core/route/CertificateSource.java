@@ -1,6 +1,7 @@
 package io.panal.core.route;
 
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
@@ -35,7 +36,7 @@ public sealed interface CertificateSource {
         if (host.startsWith("*.") && settings.dnsSecrets().isEmpty()) {
             return new None(
                     "a wildcard needs `panal route settings --dns`, or your own certificate: name its secret in the label "
-                            + Route.CERTIFICATE);
+                            + Label.HTTPS_CERTIFICATE.key());
         }
         // Home networks and offices use these, which are not in the public DNS.
         if (settings.usesLetsEncrypt() && host.matches(".*\\.(local|localdomain|lan|home|home\\.arpa|corp)")) {

@@ -50,7 +50,7 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
 
     /// Routes whose auth service is missing stay, and refuse everybody. Any other problem leaves no routes.
     ///
-    /// @param users the lines of the secret in [Route#USERS]
+    /// @param users the lines of the secret in [Label#HTTPS_USERS]
     public RouteClaim resolve(ServiceSpec spec, List<String> users) {
         RouteClaim claim = spec.routeClaim().under(settings);
         if (claim.routes().isEmpty()) {

@@ -2,6 +2,7 @@ package io.panal.core.route;
 
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteLink;
@@ -9,8 +10,8 @@ import io.panal.core.model.RouteRule;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -67,9 +68,9 @@ public final class Routes {
                         .toList());
     }
 
-    /// The lines of the secret in [Route#USERS], without comments.
+    /// The lines of the secret in [Label#HTTPS_USERS], without comments.
     public static List<String> users(ServiceSpec spec, View view) {
-        return secret(Route.USERS, spec, view).stream()
+        return secret(Label.HTTPS_USERS, spec, view).stream()
                 .flatMap(secret ->
                         new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8).lines())
                 .map(String::strip)
@@ -77,10 +78,9 @@ public final class Routes {
                 .toList();
     }
 
-    /// The secret that one of [Route#SECRET_LABELS] names.
-    public static Optional<Secret> secret(String label, ServiceSpec spec, View view) {
-        return Optional.ofNullable(spec.labels().get(label))
-                .flatMap(name -> VolumeSettings.secret(name, spec.labels(), view));
+    /// The secret that one of [Settings#SERVICE_SECRETS] names.
+    public static Optional<Secret> secret(Setting<String> label, ServiceSpec spec, View view) {
+        return spec.settings().find(label).flatMap(name -> view.secretOfLabel(name, spec.labels()));
     }
 
     /// The ports at which proxies ask a service about the requests of others, in their order.
@@ -168,8 +168,9 @@ public final class Routes {
     /// The name of the secret with the service's own certificate: that of its stack, as in a compose file, or else
     /// the name as it is written.
     public static Optional<String> secretOf(ServiceSpec spec, View view) {
-        return Optional.ofNullable(spec.labels().get(Route.CERTIFICATE))
-                .map(name -> VolumeSettings.secret(name, spec.labels(), view)
+        return spec.settings()
+                .find(Label.HTTPS_CERTIFICATE)
+                .map(name -> view.secretOfLabel(name, spec.labels())
                         .map(secret -> secret.spec().name())
                         .orElse(name));
     }

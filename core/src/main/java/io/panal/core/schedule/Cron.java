@@ -11,6 +11,7 @@ import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A schedule: the five fields of crontab(5), in a time zone.
@@ -30,12 +31,12 @@ public final class Cron {
     private final CronField weekday;
     private final ZoneId zone;
 
-    private Cron(String[] fields, ZoneId zone) {
-        this.minute = CronField.of(CronField.Kind.MINUTE, fields[0]);
-        this.hour = CronField.of(CronField.Kind.HOUR, fields[1]);
-        this.day = CronField.of(CronField.Kind.DAY, fields[2]);
-        this.month = CronField.of(CronField.Kind.MONTH, fields[3]);
-        this.weekday = CronField.of(CronField.Kind.WEEKDAY, fields[4]);
+    private Cron(List<CronField> fields, ZoneId zone) {
+        this.minute = fields.get(0);
+        this.hour = fields.get(1);
+        this.day = fields.get(2);
+        this.month = fields.get(3);
+        this.weekday = fields.get(4);
         this.zone = zone;
     }
 
@@ -49,7 +50,10 @@ public final class Cron {
                             .formatted(expression)
                     + " or @hourly, @daily, @weekly, @monthly or @yearly");
         }
-        Cron cron = new Cron(fields, zone(zone));
+        List<CronField> parsed = IntStream.range(0, FIELDS)
+                .mapToObj(at -> CronField.of(CronField.Kind.values()[at], fields[at]))
+                .toList();
+        Cron cron = new Cron(parsed, zone(zone));
         if (cron.next(Instant.EPOCH).isEmpty()) {
             throw new Malformed("\"%s\" never runs: no month has that day".formatted(expression));
         }
@@ -67,7 +71,13 @@ public final class Cron {
         };
     }
 
-    private static ZoneId zone(String name) {
+    /// The same times of day in another zone.
+    public Cron in(ZoneId other) {
+        return new Cron(List.of(minute, hour, day, month, weekday), other);
+    }
+
+    /// @throws Malformed if the name is neither empty nor in the tz database
+    public static ZoneId zone(String name) {
         try {
             return name.isEmpty() ? ZoneOffset.UTC : ZoneId.of(name);
         } catch (DateTimeException unknown) {
@@ -132,7 +142,7 @@ public final class Cron {
     }
 
     /// The schedule is invalid. Users may see the message.
-    public static final class Malformed extends RuntimeException {
+    public static final class Malformed extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
         Malformed(String why) {

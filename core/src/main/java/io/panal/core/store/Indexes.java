@@ -4,12 +4,12 @@ import io.panal.core.model.Config;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig.Protocol;
 import io.panal.core.model.Revision;
-import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
@@ -238,7 +238,7 @@ final class Indexes {
                 .map(vip -> vip.networkId().value());
         Stream<String> ingress = Stream.of(INGRESS)
                 .filter(_ -> !service.spec().ingressPorts().isEmpty()
-                        || service.spec().labels().containsKey(Route.LABEL));
+                        || service.spec().labels().containsKey(Label.HTTPS.key()));
         return Stream.of(named, given, ingress).flatMap(each -> each).distinct().toList();
     }
 

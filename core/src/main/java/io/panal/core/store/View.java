@@ -3,6 +3,7 @@ package io.panal.core.store;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
@@ -402,6 +403,15 @@ public final class View {
 
     public Optional<Secret> secretNamed(String name) {
         return secrets().under(Indexes.BY_NAME, name).stream().findFirst();
+    }
+
+    /// Finds the secret that a label names: first that of the stack in these labels, as in a compose file.
+    public Optional<Secret> secretOfLabel(String name, Map<String, String> labels) {
+        return Optional.ofNullable(labels.get(Deployment.STACK))
+                .flatMap(stack -> secretNamed(stack + "_" + name)
+                        // `shop` could name a secret as if it were of `shop_eu`.
+                        .filter(secret -> stack.equals(secret.spec().labels().getOrDefault(Deployment.STACK, stack))))
+                .or(() -> secretNamed(name));
     }
 
     public Optional<Config> configNamed(String name) {

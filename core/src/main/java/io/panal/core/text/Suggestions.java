@@ -24,7 +24,7 @@ public final class Suggestions {
     }
 
     /// A mistake is a letter that is wrong, missing, added, or swapped with the next one.
-    private static Optional<String> nearest(String word, Collection<String> known, int mostMistakes) {
+    public static Optional<String> nearest(String word, Collection<String> known, int mostMistakes) {
         Optional<String> nearest = Optional.empty();
         int least = mostMistakes + 1;
         for (String each : known) {

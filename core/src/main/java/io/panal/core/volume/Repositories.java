@@ -33,7 +33,7 @@ public final class Repositories {
     public static final String STATE = "state";
 
     /// The label of a restored swarm that has its [#author].
-    public static final String AUTHOR = VolumeSettings.BACKUP + "author";
+    public static final String AUTHOR = "io.panal.backup." + "author";
 
     private Repositories() {}
 

@@ -2,11 +2,13 @@ package io.panal.core.volume;
 
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
@@ -87,7 +89,8 @@ public final class VolumeClaims {
                 .toList();
     }
 
-    static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
+    /// The mounts of a volume in one service's slots.
+    public static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
         List<List<VolumeUse>> bySlot = view.mounts().bySlot(user.service());
         List<VolumeUse> found = new ArrayList<>();
         user.slots().forEach(slot -> found.addAll(bySlot.get(slot - 1)));
@@ -117,7 +120,7 @@ public final class VolumeClaims {
             usesOf(volume, user, view).forEach(use -> labels.putAll(use.labels()));
         }
         // The label concerns one service's tasks, and the volume is pinned for those of others.
-        labels.remove(VolumeUse.PIN);
+        labels.remove(Label.VOLUME_PIN.key());
         return labels;
     }
 
@@ -145,7 +148,9 @@ public final class VolumeClaims {
     public static List<String> savedTogether(String volume, View view) {
         Group group = group(
                 volume,
-                use -> use.isPinned() && use.isWritable() && !use.labels().containsKey(VolumeSettings.BACKUP + "dump"),
+                use -> use.isPinned()
+                        && use.isWritable()
+                        && !VolumeSettings.of(use.labels()).isDump(),
                 view);
         return Stream.concat(Stream.of(volume), group.names().stream())
                 .distinct()

@@ -1,9 +1,9 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +80,7 @@ public final class VolumeWaits {
     /// Several nodes have files under the name of a volume that is not pinned yet.
     public static String ambiguous(String name, List<Node> holders) {
         return "volume %1$s has files on %2$d nodes: see them with `panal volume copies %1$s`, and choose one with `panal volume adopt %1$s NODE`; or give it the label %3$s=false"
-                .formatted(name, holders.size(), VolumeUse.PIN);
+                .formatted(name, holders.size(), Label.VOLUME_PIN);
     }
 
     /// The node's id if it is not in the swarm.

@@ -1,6 +1,7 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -31,7 +32,7 @@ public final class VolumeWriters {
     private record Rival(String volume, Service service) {
         String advice() {
             return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
-                    .formatted(volume, service.spec().name(), VolumeUse.WRITERS);
+                    .formatted(volume, service.spec().name(), Label.VOLUME_WRITERS);
         }
     }
 
@@ -146,7 +147,7 @@ public final class VolumeWriters {
     /// Why a service may not have several tasks with a pinned volume.
     public static String severalTasks(String service, String volume, String hostname) {
         return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
-                .formatted(volume, hostname, service, VolumeUse.WRITERS, VolumeUse.PIN);
+                .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 
     /// The same for a new service that could not be refused, because the rest of its file was not known.

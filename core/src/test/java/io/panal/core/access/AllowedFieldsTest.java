@@ -2,17 +2,16 @@ package io.panal.core.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.model.HostWishes;
 import io.panal.core.model.Network;
+import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.TaskExtensions;
-import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +44,10 @@ class AllowedFieldsTest {
     void eachFieldIsAllowedOrKnownToBeRefused() {
         assertThat(Stream.of(
                                 others("", ServiceSpec.class, AllowedFields.OF_SERVICE),
-                                others("", TaskExtensions.class, AllowedFields.OF_EXTENSIONS),
+                                others("", HostWishes.class, AllowedFields.OF_HOST)
+                                        .map("host."::concat),
+                                others("", ServiceExtensions.Hooks.class, AllowedFields.OF_HOOKS)
+                                        .map("hooks."::concat),
                                 others("", Network.NetworkSpec.class, AllowedFields.OF_NETWORK))
                         .flatMap(paths -> paths))
                 .containsExactlyInAnyOrder("""
@@ -59,21 +61,9 @@ class AllowedFieldsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "model.ServiceExtensions,SUBJECTS,''",
-        "model.RouteLabels,NAMES,io.panal.https.",
-        "model.ScalePolicy,KEYS,io.panal.scale.",
-        "volume.VolumeSettings,BACKUP_KEYS,io.panal.backup.",
-        "volume.VolumeSettings,VOLUME_KEYS,io.panal.volume."
-    })
-    void eachLabelThatIsReadIsKnown(String reader, String list, String prefix) throws ReflectiveOperationException {
-        Field names = Class.forName("io.panal.core." + reader).getDeclaredField(list);
-        names.setAccessible(true);
-        Pattern allowed = reader.startsWith("volume") ? AllowedFields.VOLUME_LABELS : AllowedFields.SERVICE_LABELS;
-        assertThat((List<?>) names.get(null))
-                .isNotEmpty()
-                .allSatisfy(name -> assertThat(AllowedFields.forbidden(Map.of(prefix + name, ""), allowed))
-                        .isEmpty());
-        assertThat(AllowedFields.forbidden(Map.of("io.panal.new", ""), allowed)).isPresent();
+    @CsvSource({"scale.max,true", "https.request-header.X,true", "backup.to,true", "alert.format,false", "new,false"})
+    void theTableSaysWhichLabelsADeployerMaySet(String name, boolean isAllowed) {
+        assertThat(AllowedFields.forbidden(Map.of("io.panal." + name, "")).isEmpty())
+                .isEqualTo(isAllowed);
     }
 }

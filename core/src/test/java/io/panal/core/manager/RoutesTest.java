@@ -7,8 +7,8 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Route;
 import io.panal.core.model.Service;
@@ -79,7 +79,7 @@ class RoutesTest {
     }
 
     private Id<Service> publicName() {
-        set(Map.of(HttpsSettings.DIRECTORY, DIRECTORY, HttpsSettings.ACCEPTED, DIRECTORY));
+        set(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
         return cluster.create(routed("shop", "shop.example.com:80"));
     }
 
@@ -159,10 +159,10 @@ class RoutesTest {
     @Test
     void letsEncryptIsNotAskedForANameOfAHomeNetwork() {
         cluster.create(routed("web", "shop.local:80"));
-        set(Map.of(HttpsSettings.ACCEPTED, cluster.view.httpsSettings().directory()));
+        set(Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
         assertThat(plan(Duration.ZERO).obtain()).isEmpty();
 
-        set(Map.of(HttpsSettings.DIRECTORY, DIRECTORY, HttpsSettings.ACCEPTED, DIRECTORY));
+        set(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
 
         assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
     }
@@ -184,11 +184,12 @@ class RoutesTest {
     void traefiksLabelsAreSwitchedOnOnlyWithoutAClash() {
         cluster.create(FakeCluster.replicated("blog", 2, "blog", TRAEFIK));
         Id<Service> twin = cluster.create(FakeCluster.replicated("twin", 1, "blog", TRAEFIK));
-        assertThat(set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")).toString()).contains("in use by service 'twin'");
+        assertThat(set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")).toString())
+                .contains("in use by service 'twin'");
         assertThat(served()).isEmpty();
 
         cluster.ask(new Command.RemoveService(twin));
-        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         cluster.advance(Duration.ofSeconds(20));
         assertThat(served()).containsExactly("a.test 2");
 
@@ -198,7 +199,7 @@ class RoutesTest {
 
     @Test
     void whatAMiddlewareProtectsDoesNotFallToAnotherService() {
-        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         String guarded = TRAEFIK.replace(
                 "`)\",", "`) && PathPrefix(`/admin`)\", \"traefik.http.routers.r.middlewares\": \"auth\",");
         Supplier<List<String>> closed =
@@ -222,7 +223,7 @@ class RoutesTest {
 
     @Test
     void aRouteFollowsTheMiddlewareAndTheAuthServiceThatOthersBring() {
-        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         Supplier<String> told = () -> orders().overlays().getFirst().services().stream()
                 .map(own -> own.name() + own.proxyPorts() + own.backends().size() + own.routes())
                 .toList()
@@ -255,7 +256,7 @@ class RoutesTest {
         publicName();
         assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
 
-        set(Map.of(HttpsSettings.ACCEPTED, DIRECTORY));
+        set(Map.of(Label.HTTPS_ACCEPTED.key(), DIRECTORY));
 
         assertThat(plan(Duration.ZERO).obtain()).isEmpty();
     }

@@ -1,7 +1,6 @@
 package io.panal.core.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.route.RouteResolver;
@@ -32,7 +31,8 @@ class RouteClaimTest {
             localhost:1, xn--ao-zja.es/.w:80 | localhost:1 xn--ao-zja.es/.w:80
             """)
     void theLabelHasNamesPathsAndPorts(String label, String routes) {
-        assertThat(shown(RouteClaim.of(Map.of(Route.LABEL, label)))).isEqualTo(routes);
+        assertThat(shown(Settings.ofService(Map.of(Label.HTTPS.key(), label)).routeClaim()))
+                .isEqualTo(routes);
     }
 
     @ParameterizedTest
@@ -66,9 +66,9 @@ class RouteClaimTest {
                 "a.test:80,a.test:81"
             })
     void whatCouldMeanSomethingElseIsRefusedInOneLine(String label) {
-        assertThatThrownBy(() -> ServiceExtensions.of(Map.of(Route.LABEL, label)))
-                .hasMessageStartingWith("label io.panal.https: ")
-                .hasMessageNotContaining("\n");
+        assertThat(refusal(Map.of(Label.HTTPS.key(), label)))
+                .startsWith("label io.panal.https: ")
+                .doesNotContain("\n");
     }
 
     @ParameterizedTest(name = "{0}={1}")
@@ -77,7 +77,7 @@ class RouteClaimTest {
             sticky                        | true              | is not known
             allow                         | ''                | is no list of networks
             allow                         | 010.0.0.1         | is no address or network
-            rate-limit                    | 20                | is no rate
+            rate-limit                    | 20                | write a rate
             rate-limit                    | 1/0s              | a rate must be
             auth                          | https://a.example | must be a service of this swarm
             auth.headers                  | X-User            | needs the label io.panal.https.auth
@@ -87,21 +87,27 @@ class RouteClaimTest {
             response-header.X             | año               | ASCII
             """)
     void aWrongRuleIsRefused(String label, String value, String reason) {
-        assertThatThrownBy(
-                        () -> ServiceExtensions.of(Map.of(Route.LABEL, "a.test:80", Route.LABEL + "." + label, value)))
-                .hasMessageContaining(reason);
+        assertThat(refusal(Map.of(Label.HTTPS.key(), "a.test:80", Label.HTTPS + "." + label, value)))
+                .contains(reason);
+    }
+
+    /// If such labels are stored, the route must not open without its guard.
+    private static String refusal(Map<String, String> labels) {
+        Settings settings = Settings.ofService(labels);
+        assertThat(settings.routeClaim().routes()).isEmpty();
+        return settings.errors().getFirst().message();
     }
 
     @Test
     void rulesThatWouldWeighOnEveryNodeAreRefusedBeforeTheyAreMade() {
         Map<String, String> labels = new TreeMap<>();
         labels.put(
-                Route.LABEL,
+                Label.HTTPS.key(),
                 IntStream.range(0, 1000).mapToObj("a.test/%d:80"::formatted).collect(Collectors.joining(",")));
-        IntStream.range(0, 60).forEach(n -> labels.put(Route.LABEL + ".request-header.H" + n, "0".repeat(4000)));
-        assertThat(RouteClaim.of(labels).problem()).contains("use fewer routes");
-        labels.put(Route.LABEL, "a.test:80");
-        assertThat(RouteClaim.of(labels).problem()).contains("6000 characters");
+        IntStream.range(0, 60).forEach(n -> labels.put(Label.HTTPS.key() + ".request-header.H" + n, "0".repeat(4000)));
+        assertThat(Settings.ofService(labels).routeClaim().problem()).contains("use fewer routes");
+        labels.put(Label.HTTPS.key(), "a.test:80");
+        assertThat(Settings.ofService(labels).routeClaim().problem()).contains("6000 characters");
     }
 
     /// @param more labels below `traefik.`, with blanks between them; `r.` is the router, and `m.` the middlewares
@@ -117,7 +123,7 @@ class RouteClaimTest {
         ServiceSpec spec = Codec.JSON.bind(
                 Codec.JSON.tree(Map.of("Name", "web", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
         RouteClaim claim = RouteResolver.among(
-                        List.of(spec), new HttpsSettings(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")))
+                        List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
                 .resolve(spec, List.of());
         assertThat(claim.problem().isEmpty())
                 .as(claim.problem())

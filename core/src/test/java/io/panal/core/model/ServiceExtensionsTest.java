@@ -1,7 +1,6 @@
 package io.panal.core.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.model.ServiceExtensions.Condition;
 import io.panal.core.model.ServiceExtensions.Dependency;
@@ -41,7 +40,7 @@ class ServiceExtensionsTest {
 
         Map<String, String> labels = extensions.labels();
 
-        assertThat(ServiceExtensions.of(labels)).isEqualTo(extensions);
+        assertThat(Settings.ofService(labels).extensions()).isEqualTo(extensions);
         assertThat(labels)
                 .containsEntry(
                         "io.panal.depends-on",
@@ -60,16 +59,17 @@ class ServiceExtensionsTest {
 
     @Test
     void aServiceOfTheStockClientHasNone() {
-        assertThat(ServiceExtensions.of(Map.of("com.docker.stack.namespace", "shop")))
+        assertThat(Settings.ofService(Map.of("com.docker.stack.namespace", "shop"))
+                        .extensions())
                 .isEqualTo(ServiceExtensions.NONE);
         assertThat(ServiceExtensions.NONE.labels()).isEmpty();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            io.panal.colour     | red                                 | io.panal.colour is not known
-            io.panal.depends-on | {"db":                              | label io.panal.depends-on cannot be read
-            io.panal.depends-on | []                                  | label io.panal.depends-on cannot be read: it has a value of the wrong type
+            io.panal.colour     | red                                 | io.panal.colour: it is not known
+            io.panal.depends-on | {"db":                              | label io.panal.depends-on: write a JSON object
+            io.panal.depends-on | []                                  | label io.panal.depends-on: write a JSON object
             io.panal.depends-on | {"db":{"condition":"running"}}      | "running" is not one of service_started, service_healthy
             io.panal.depends-on | {"db":{}}                           | a service has no "condition"
             io.panal.depends-on | {"db":3}                            | "db" has a value of the wrong type
@@ -80,19 +80,23 @@ class ServiceExtensionsTest {
             io.panal.host       | {"Binds":["/:/host"]}               | "Binds" is unknown
             """)
     void aLabelThatSaysMoreOrOtherThingsIsRefused(String label, String text, String why) {
-        assertThatThrownBy(() -> ServiceExtensions.of(Map.of(label, text)))
-                .isInstanceOf(ServiceExtensions.Malformed.class)
-                .hasMessageContaining(why);
+        assertThat(Settings.ofService(Map.of(label, text)).errors().getFirst().message())
+                .contains(why);
     }
 
     /// A spec may be older than the checks of new ones, and a leader that cannot read one would stop.
     @Test
-    void labelsThatWereNeverCheckedArePassedOver() {
+    void aWrongLabelIsAnErrorAndTheOthersStillCount() {
         Map<String, String> labels =
                 Map.of("io.panal.team", "blue", "io.panal.hooks", "{", "io.panal.schedule", "{\"cron\":\"@daily\"}");
 
-        assertThat(ServiceExtensions.readable(labels).schedule().orElseThrow().cron())
+        assertThat(Settings.ofService(labels)
+                        .extensions()
+                        .schedule()
+                        .orElseThrow()
+                        .cron())
                 .isEqualTo("@daily");
-        assertThat(ServiceExtensions.readable(labels).hooks()).isEqualTo(Hooks.NONE);
+        assertThat(Settings.ofService(labels).extensions().hooks()).isEqualTo(Hooks.NONE);
+        assertThat(Settings.ofService(labels).errors()).hasSize(2);
     }
 }

@@ -15,6 +15,7 @@ import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
 import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Service;
+import io.panal.core.model.Settings;
 import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Stopwatch;
@@ -80,7 +81,8 @@ public final class LoadReporter implements AutoCloseable {
                 .collect(Collectors.toSet());
         Map<Id<Service>, Double> targets = new HashMap<>();
         for (Assignment task : orders.tasks()) {
-            ScalePolicy.of(task.service().labels())
+            Settings.ofService(task.service().labels())
+                    .scalePolicy()
                     .filter(policy -> policy.measure() == ScalePolicy.Measure.CPU)
                     .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.plan.ContainerState;
 import io.panal.core.agent.VolumeOrder;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.system.HostMounts;
 import io.panal.volumes.backup.Backup;
 import io.panal.volumes.backup.Repository;
@@ -71,7 +71,7 @@ class VolumeBackupsTest extends OnOneEngine {
     private static VolumeSettings settings(String... pairs) {
         Map<String, String> labels = new TreeMap<>();
         for (int at = 0; at < pairs.length; at += 2) {
-            labels.put(VolumeSettings.BACKUP + pairs[at], pairs[at + 1]);
+            labels.put("io.panal.backup." + pairs[at], pairs[at + 1]);
         }
         return VolumeSettings.of(labels);
     }

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Issuer;
+import io.panal.core.model.Label;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import io.panal.kernel.system.PortOwners;
@@ -51,9 +52,9 @@ class AcmeClientTest {
     private AcmeClient client(int port) throws IOException {
         return new AcmeClient(
                 new HttpsSettings(Map.of(
-                        HttpsSettings.DIRECTORY,
+                        Label.HTTPS_DIRECTORY.key(),
                         "https://localhost:%d/dir".formatted(port),
-                        HttpsSettings.DIRECTORY_CA,
+                        Label.HTTPS_DIRECTORY_CA.key(),
                         issuer.rootCertificate())),
                 issuer,
                 Optional.empty());

@@ -10,9 +10,9 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
+import io.panal.core.model.Label;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
@@ -110,9 +110,9 @@ class DnsChallengesTest implements CertificateIssuer.Log {
                 port);
         put(issuer);
         settings.putAll(Map.of(
-                HttpsSettings.DIRECTORY,
+                Label.HTTPS_DIRECTORY.key(),
                 "https://localhost:%d/dir".formatted(port),
-                HttpsSettings.DIRECTORY_CA,
+                Label.HTTPS_DIRECTORY_CA.key(),
                 issuer.rootCertificate()));
         rfc2136 = "RFC2136_NAMESERVER=127.0.0.1:%d\nRFC2136_TSIG_KEY=panal\nRFC2136_TSIG_SECRET=%s"
                 .formatted(knot.getPort(), KEY);
@@ -190,17 +190,17 @@ class DnsChallengesTest implements CertificateIssuer.Log {
 
     @Test
     void aWildcardGetsItsCertificateOnceItsKeysAreRightAlsoThroughAnAlias() throws Exception {
-        set(HttpsSettings.DNS + "example.net", rfc2136.replace("0123456789", "9876543210"));
+        set(Label.HTTPS_DNS.keyFor("example.net"), rfc2136.replace("0123456789", "9876543210"));
         assertThat(obtain("*.example.net")).contains("--eab SECRET");
-        set(HttpsSettings.EAB, "EAB_KID=ana\nEAB_HMAC=" + KEY);
+        set(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
         assertThat(obtain("*.example.net")).contains("refuses to change example.net.");
-        set(HttpsSettings.DNS + "example.net", rfc2136);
+        set(Label.HTTPS_DNS.keyFor("example.net"), rfc2136);
         assertThat(obtain("*.example.net")).contains("Pebble");
         assertThat(Set.copyOf(logged)).as("the stored order goes on").hasSize(1);
         assertThat(DnsLookups.lacks(knot, new Certificate.TxtRecord("_acme-challenge.example.net.", "foreign", "")))
                 .isFalse();
-        settings.remove(HttpsSettings.DNS + "example.net");
-        set(HttpsSettings.DNS + "acme.example.net", rfc2136);
+        settings.remove(Label.HTTPS_DNS.keyFor("example.net"));
+        set(Label.HTTPS_DNS.keyFor("acme.example.net"), rfc2136);
         assertThat(obtain("shop.example.net")).contains("Pebble");
         assertThat(logged.getLast().name()).isEqualTo("shop.acme.example.net.");
         assertThat(obtain("*.a.example.net")).contains("a wildcard needs its zone");
@@ -223,10 +223,10 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         try {
             String secret = "CLOUDFLARE_BASE_URL=http://127.0.0.1:%d\nDNS_RESOLVER=127.0.0.1:%d\nCF_DNS_API_TOKEN="
                     .formatted(api.getAddress().getPort(), knot.getPort());
-            set(HttpsSettings.EAB, "EAB_KID=ana\nEAB_HMAC=" + KEY);
-            set(HttpsSettings.DNS + "apps.example.net", secret + "wrong");
+            set(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
+            set(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "wrong");
             assertThat(obtain("*.apps.example.net")).isEqualTo("Cloudflare refuses: bad token");
-            set(HttpsSettings.DNS + "apps.example.net", secret + "right");
+            set(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "right");
             assertThat(obtain("*.apps.example.net")).contains("Pebble");
         } finally {
             api.stop(0);

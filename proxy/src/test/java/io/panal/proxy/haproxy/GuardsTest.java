@@ -8,7 +8,7 @@ import io.panal.core.agent.NetworkOrders;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
-import io.panal.core.model.Route;
+import io.panal.core.model.Label;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.RouteResolver;
@@ -146,7 +146,7 @@ class GuardsTest {
         for (String service : services) {
             Map<String, String> labels = new TreeMap<>();
             for (String label : ("=" + service).replace("|", "|.").split("\\|")) {
-                labels.put(Route.LABEL + label.split("=", 2)[0], label.split("=", 2)[1]);
+                labels.put(Label.HTTPS.key() + label.split("=", 2)[0], label.split("=", 2)[1]);
             }
             specs.add(spec("web" + specs.size(), labels));
         }
@@ -234,7 +234,7 @@ class GuardsTest {
                 Socket upgrading = connect()) {
             assertThat(head(send(plain, "HEAD /"))).contains(" 200 ");
             assertThat(head(send(upgrading, "HEAD /"))).contains(" 200 ");
-            settings = Map.of(HttpsSettings.CLIENT_LIMIT, "99");
+            settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "99");
             serve("a.test:8080");
             await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
             serve("a.test:8080|compress=true|" + guard);
@@ -362,7 +362,7 @@ class GuardsTest {
 
     @Test
     void oneHostCannotTakeTheConnectionsOrRequestsOfOthers() throws Exception {
-        settings = Map.of(HttpsSettings.CLIENT_LIMIT, "3");
+        settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "3");
         serve("a.test:8080");
         try (var _ = new Socket("fd00:1::1", 443);
                 var _ = new Socket("fd00:1::1", 443);
@@ -381,7 +381,7 @@ class GuardsTest {
 
     @Test
     void onlyATrustedProxyNamesTheClientAndItsProtocol() throws Exception {
-        settings = Map.of(HttpsSettings.TRUSTED_PROXIES, "127.0.2.0/24");
+        settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), "127.0.2.0/24");
         serve("a.test:8080|allow=192.0.2.0/24,127.0.2.0/24");
         String proxy = "--interface 127.0.2.1 ";
         String tunnel = "-H x-forwarded-proto:https http://a.test/ -H x-forwarded-for:";
@@ -397,7 +397,7 @@ class GuardsTest {
                 .doesNotContain(" 403");
         assertThat(status("http://127.0.0.1/.well-known/panal/ready")).isEqualTo("200");
 
-        settings = Map.of(HttpsSettings.TRUSTED_PROXIES, "127.0.0.1", HttpsSettings.PROXY_PROTOCOL, "true");
+        settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), "127.0.0.1", Label.HTTPS_PROXY_PROTOCOL.key(), "true");
         serve("a.test:8080|allow=192.0.2.0/24");
         await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
         for (var client : Map.of("192.0.2.7", " 200 ", "203.0.113.9", " 403 ").entrySet()) {
@@ -458,7 +458,7 @@ class GuardsTest {
             assertThat(head(lasting)).contains(" 101 ");
             await(() -> counter.count(web).equals(Map.of("web1", 1)));
 
-            settings = Map.of(HttpsSettings.CLIENT_LIMIT, "99");
+            settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "99");
             serve("a.test:8080|allow=127.0.0.1/32");
             assertThat(counter.count(web).get("web1"))
                     .as("the WebSocket of the former process")

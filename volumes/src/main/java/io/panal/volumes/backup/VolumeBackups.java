@@ -8,8 +8,9 @@ import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
-import io.panal.core.volume.VolumeSettings;
-import io.panal.core.volume.VolumeSettings.Method;
+import io.panal.core.model.Label;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeSettings.Method;
 import io.panal.kernel.system.FileTrees;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pass;
@@ -114,7 +115,7 @@ public final class VolumeBackups {
     public VolumeSender sender(Path data, VolumeSettings settings, Path scratch) {
         VolumeSender.Flush flush = () -> {
             try (Workplace work = Workplace.in(root, commands)) {
-                commands.flush(data, settings.extras().flush(), work.note());
+                commands.flush(data, settings.text(Label.VOLUME_FLUSH), work.note());
             } catch (IOException failed) {
                 throw new CopyRefusedException(String.valueOf(failed.getMessage()));
             }
@@ -122,7 +123,8 @@ public final class VolumeBackups {
         return new VolumeSender(
                 data,
                 scratch,
-                Optional.of(flush).filter(_ -> !settings.extras().flush().isEmpty()));
+                Optional.of(flush)
+                        .filter(_ -> !settings.text(Label.VOLUME_FLUSH).isEmpty()));
     }
 
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
@@ -251,7 +253,11 @@ public final class VolumeBackups {
         }
         return switch (piece.method()) {
             case DUMP -> {
-                commands.dump(data, piece.part().settings().dump(), work.path().resolve(DUMP), work.note());
+                commands.dump(
+                        data,
+                        piece.part().settings().text(Label.BACKUP_DUMP),
+                        work.path().resolve(DUMP),
+                        work.note());
                 yield work.path().resolve(DUMP);
             }
             case PAUSE, SNAPSHOT -> work.confined(work.path().resolve(DATA), "ro");

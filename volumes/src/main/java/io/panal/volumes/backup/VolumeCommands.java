@@ -11,9 +11,9 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.Owner;
+import io.panal.core.model.Label;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Printable;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.time.StallDeadline;
 import io.panal.volumes.transfer.Space;
@@ -74,7 +74,7 @@ final class VolumeCommands {
                 }
                 to.write(bytes);
             };
-            run(data, new Run(VolumeSettings.BACKUP + "dump", command, Optional.empty(), guarded, note));
+            run(data, new Run(Label.BACKUP_DUMP.key(), command, Optional.empty(), guarded, note));
         }
         if (Files.size(file) == 0) {
             throw new IOException("the dump command printed nothing: make it write to its standard output");
@@ -82,17 +82,17 @@ final class VolumeCommands {
     }
 
     void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(VolumeSettings.BACKUP + "load", command, Optional.of(file), _ -> {}, note));
+        run(data, new Run(Label.BACKUP_LOAD.key(), command, Optional.of(file), _ -> {}, note));
     }
 
     void check(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(VolumeSettings.BACKUP + "check", command, Optional.empty(), _ -> {}, note));
+        run(data, new Run(Label.BACKUP_CHECK.key(), command, Optional.empty(), _ -> {}, note));
     }
 
     /// Does nothing if no container is ready for it.
     void flush(Path data, String command, DurableFile note) throws IOException, InterruptedException {
         if (!candidates(data).isEmpty()) {
-            run(data, new Run(VolumeSettings.FLUSH, command, Optional.empty(), _ -> {}, note));
+            run(data, new Run(Label.VOLUME_FLUSH.key(), command, Optional.empty(), _ -> {}, note));
         }
     }
 

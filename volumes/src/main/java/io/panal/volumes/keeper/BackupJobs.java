@@ -2,7 +2,7 @@ package io.panal.volumes.keeper;
 
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.VolumeSettings;
 import io.panal.volumes.backup.Saved;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.backup.VolumeRestores;
@@ -89,7 +89,7 @@ final class BackupJobs {
             List<Saved> results = backups.backUp(orders.stream()
                     .map(order -> new VolumeBackups.Part(
                             copies.data(order.name()),
-                            VolumeSettings.orNone(order.labels()),
+                            VolumeSettings.of(order.labels()),
                             own(order).backup().orElseThrow()))
                     .toList());
             for (int at = 0; at < orders.size(); at++) {

@@ -6,7 +6,7 @@ import io.panal.containers.plan.Owner;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Volume;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.transfer.Pass;
@@ -96,8 +96,7 @@ final class Senders {
                         request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
         Sending sending = sendings.computeIfAbsent(
                 copies.outgoing(request.volume(), request.transfer()),
-                scratch ->
-                        new Sending(backups.sender(copies.data(name), VolumeSettings.orNone(order.labels()), scratch)));
+                scratch -> new Sending(backups.sender(copies.data(name), VolumeSettings.of(order.labels()), scratch)));
         return socket -> sending.send(request.pass(), socket);
     }
 

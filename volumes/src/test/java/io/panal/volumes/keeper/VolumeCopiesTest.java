@@ -3,8 +3,8 @@ package io.panal.volumes.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.containers.specification.Volumes;
+import io.panal.core.model.Label;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ class VolumeCopiesTest {
     @Test
     void aFormerCacheCanBePinned(@TempDir Path directory) throws IOException {
         var volumes = new Volumes(directory.resolve("volumes"));
-        Volumes.Volume cache = volumes.ensure(Volumes.Wish.of("rows"), Map.of(VolumeUse.PIN, "false"));
+        Volumes.Volume cache = volumes.ensure(Volumes.Wish.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
         Files.writeString(cache.data().resolve("row"), "honey");
 
         assertThat(VolumeCopies.content(volumes, "rows")).isEqualTo(Volume.Content.FILLED);

@@ -1,7 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.json.JsonObject;
-import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Label;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -70,7 +70,7 @@ final class Drawing {
         if (service.has("UpdatedBy")) {
             drawn.put("updatedBy", service.text("UpdatedBy"));
         }
-        if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
+        if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
             drawn.put("scalesByLoad", true);
         }
         drawn.put("canRollBack", service.has("PreviousSpec"));

@@ -5,8 +5,8 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.Label;
 import io.panal.core.model.Volume;
-import io.panal.core.volume.VolumeSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
                 volume.text("CreatedAt"),
                 volume.texts("Services"),
                 new Moves(
-                        labels.getOrDefault(VolumeSettings.MOVE, "").equals("drain"),
+                        labels.getOrDefault(Label.VOLUME_MOVE.key(), "").equals("drain"),
                         volume.has("Transfer") ? transfer(volume.tree("Transfer")) : null,
                         outcome(volume.tree("LastTransfer"), isReader)),
                 backups(volume, isReader));
@@ -100,14 +100,12 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
 
     private static Backups backups(JsonObject volume, boolean isReader) {
         Map<String, String> labels = volume.strings("Labels");
-        String schedule = labels.getOrDefault(VolumeSettings.BACKUP + "schedule", "");
-        String zone = labels.getOrDefault(VolumeSettings.BACKUP + "timezone", "UTC");
+        String schedule = labels.getOrDefault(Label.BACKUP_SCHEDULE.key(), "");
+        String zone = labels.getOrDefault(Label.BACKUP_TIMEZONE.key(), "UTC");
         return new Backups(
-                isReader
-                        ? ""
-                        : labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip(),
+                isReader ? "" : labels.getOrDefault(Label.BACKUP_TO.key(), "").strip(),
                 schedule.isEmpty() ? "" : "%s (%s)".formatted(schedule, zone),
-                labels.getOrDefault(VolumeSettings.BACKUP + "keep", ""),
+                labels.getOrDefault(Label.BACKUP_KEEP.key(), ""),
                 volume.has("Backup"),
                 volume.text("NextBackupAt"),
                 volume.text("BackupDueAt"),

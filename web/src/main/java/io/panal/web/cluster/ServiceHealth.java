@@ -1,7 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.json.JsonObject;
-import io.panal.core.model.ScalePolicy;
+import io.panal.core.model.Settings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,7 +96,9 @@ final class ServiceHealth {
             return ofJob();
         }
         if (service.has("Spec.Mode.Replicated") && wanted() == 0) {
-            return ScalePolicy.of(service.strings("Spec.Labels")).isPresent()
+            return Settings.ofService(service.strings("Spec.Labels"))
+                            .scalePolicy()
+                            .isPresent()
                     ? ServiceCondition.ASLEEP
                     : ServiceCondition.STOPPED;
         }

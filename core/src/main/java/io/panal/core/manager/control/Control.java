@@ -12,7 +12,9 @@ public final class Control {
     /// @param members the members of consensus
     /// @return the answer to send after the turn is committed
     public static Answer apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
-        return Repetition.refusal(command, turn.view()).orElseGet(() -> carriedOut(command, turn, members, unclaimed));
+        return Repetition.refusal(command, turn.view())
+                .or(() -> LabelChecks.refusal(command, turn.view()))
+                .orElseGet(() -> carriedOut(command, turn, members, unclaimed));
     }
 
     private static Answer carriedOut(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {

@@ -7,11 +7,9 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
-import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.TaskExtensions;
-import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,16 +29,12 @@ final class ExtensionChecks {
     private ExtensionChecks() {}
 
     static Optional<String> refusal(ServiceSpec spec, View view) {
-        ServiceExtensions extensions;
-        try {
-            extensions = ServiceExtensions.of(spec.labels());
-        } catch (ServiceExtensions.Malformed wrong) {
-            return Optional.of(String.valueOf(wrong.getMessage()));
+        ServiceExtensions extensions = spec.extensions();
+        if (extensions.schedule().isPresent()
+                && (spec.mode() instanceof Mode.Replicated || spec.mode() instanceof Mode.Global)) {
+            return Optional.of("only jobs can have a schedule: set the mode to replicated-job or global-job");
         }
-        return extensions
-                .schedule()
-                .flatMap(schedule -> schedule(schedule, spec.mode()))
-                .or(() -> circle(spec.name(), extensions, view))
+        return circle(spec.name(), extensions, view)
                 .or(() -> extensions.ofTask().flatMap(ExtensionChecks::storable))
                 .or(() -> hooks(extensions.hooks()))
                 .or(() -> host(extensions.host()))
@@ -50,18 +44,6 @@ final class ExtensionChecks {
                                 .map(Cluster::spec)
                                 .map(Cluster.ClusterSpec::allowed)
                                 .orElse(new TreeSet<>()))));
-    }
-
-    private static Optional<String> schedule(Schedule schedule, Mode mode) {
-        if (mode instanceof Mode.Replicated || mode instanceof Mode.Global) {
-            return Optional.of("only jobs can have a schedule: set the mode to replicated-job or global-job");
-        }
-        try {
-            Cron.of(schedule.cron(), schedule.timeZone());
-            return Optional.empty();
-        } catch (Cron.Malformed wrong) {
-            return Optional.ofNullable(wrong.getMessage());
-        }
     }
 
     /// Services that wait for each other would never start. If a service does not exist yet, the check happens
@@ -102,7 +84,7 @@ final class ExtensionChecks {
         return String.join(" depends on ", path);
     }
 
-    /// The leader reads the labels again and again, and they must equal what the log has stored of them.
+    /// The leader compares the labels with what the log has stored of them in a revision, so both must be equal.
     private static Optional<String> storable(TaskExtensions wanted) {
         return Codec.BINARY
                         .read(Codec.BINARY.write(wanted), TaskExtensions.class)

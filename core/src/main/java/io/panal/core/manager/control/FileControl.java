@@ -6,9 +6,9 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -91,8 +91,7 @@ final class FileControl {
     /// The services whose volumes name a secret as their repository.
     private static Stream<Service> backedUpTo(Id<?> secret, View view) {
         return view.volumes().all().stream()
-                .filter(volume -> VolumeSettings.secret(
-                                volume.labels().getOrDefault(VolumeSettings.BACKUP + "to", ""), volume.labels(), view)
+                .filter(volume -> view.secretOfLabel(VolumeSettings.of(volume).repository(), volume.labels())
                         .filter(found -> found.id().equals(secret))
                         .isPresent())
                 .flatMap(volume -> view.servicesMounting(volume.name()).stream());

@@ -7,18 +7,20 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
+import io.panal.core.model.Label;
 import io.panal.core.model.Meta;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
 import io.panal.core.route.Routes;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
-import io.panal.core.text.Printable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,36 +46,25 @@ final class RouteControl {
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
             return Routes.secretOf(spec, view).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
-                    ? Optional.of("the label %s needs the label %s".formatted(Route.CERTIFICATE, Route.LABEL))
+                    ? Optional.of("the label %s needs the label %s".formatted(Label.HTTPS_CERTIFICATE, Label.HTTPS))
                     : portOfRoutes(spec, self, view);
         }
         return unreachable(spec, view)
                 .or(() -> portHolder(spec, self, view))
-                .or(() -> misplacedLabel(spec))
                 .or(() -> wrongSecret(spec, view))
                 .or(() -> tooMany(routes.size(), self, view))
                 .or(() -> secondClaim(spec, self, view));
     }
 
-    /// The route would open without that guard.
-    private static Optional<String> misplacedLabel(ServiceSpec spec) {
-        return spec.taskTemplate().containerSpec().stream()
-                .flatMap(container -> container.labels().keySet().stream())
-                .filter(label ->
-                        label.startsWith(Route.LABEL + ".") && !spec.labels().containsKey(label))
-                .findFirst()
-                .map(label -> Route.MISPLACED.replace(Route.LABEL, Printable.line(label, 200)));
-    }
-
     private static Optional<String> wrongSecret(ServiceSpec spec, View view) {
-        for (String label : Route.SECRET_LABELS) {
-            if (spec.labels().containsKey(label)
+        for (Setting<String> label : Settings.SERVICE_SECRETS) {
+            if (spec.settings().find(label).isPresent()
                     && Routes.secret(label, spec, view).isEmpty()) {
                 return Optional.of("secret not found: %s; the label %s takes the name of a secret, not of a file"
-                        .formatted(spec.labels().get(label), label));
+                        .formatted(spec.settings().value(label), label));
             }
         }
-        return Routes.secret(Route.USERS, spec, view).flatMap(secret -> {
+        return Routes.secret(Label.HTTPS_USERS, spec, view).flatMap(secret -> {
             RouteClaim served = Routes.served(spec, view);
             Optional<String> why = Routes.users(spec, view).isEmpty()
                     ? Optional.of("it has no users")
@@ -116,7 +107,7 @@ final class RouteControl {
                         .findFirst()
                         .map(other ->
                                 "port '%d' is already in use by routes, such as that of service '%s': publish another port, or give this service a route with the label %s"
-                                        .formatted(port, other.name(), Route.LABEL)));
+                                        .formatted(port, other.name(), Label.HTTPS)));
     }
 
     private static Optional<String> portHolder(ServiceSpec spec, Id<Service> self, View view) {
@@ -165,7 +156,7 @@ final class RouteControl {
                 if (hasOtherSecret && hosts.contains(route.host())) {
                     return Optional.of(
                             "service '%s' names another certificate for %s: keep the label %s on one service only"
-                                    .formatted(other.name(), route.host(), Route.CERTIFICATE));
+                                    .formatted(other.name(), route.host(), Label.HTTPS_CERTIFICATE));
                 }
             }
         }
@@ -173,9 +164,6 @@ final class RouteControl {
     }
 
     static List<String> warnings(ServiceSpec spec, View view) {
-        if (spec.hasMisplacedRoutes()) {
-            return List.of("the service gets no route: " + Route.MISPLACED);
-        }
         RouteClaim served = Routes.served(spec, view);
         List<String> warnings = new ArrayList<>();
         // A missing auth service may be the next service of the same stack.
@@ -192,11 +180,10 @@ final class RouteControl {
     static Optional<String> refusal(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
         HttpsSettings former = turn.view().httpsSettings();
-        Optional<String> wrong = settings.refusal()
-                .or(() -> settings.secrets().stream()
-                        .filter(name -> turn.view().secretNamed(name).isEmpty())
-                        .findFirst()
-                        .map("secret not found: %s"::formatted));
+        Optional<String> wrong = settings.secrets().stream()
+                .filter(name -> turn.view().secretNamed(name).isEmpty())
+                .findFirst()
+                .map("secret not found: %s"::formatted);
         if (wrong.isPresent()
                 || !settings.readsTraefikLabels()
                 || (former.readsTraefikLabels() && former.traefikEntryPoints().equals(settings.traefikEntryPoints()))) {
@@ -216,7 +203,7 @@ final class RouteControl {
     static Stream<Service> naming(Id<?> secret, View view) {
         return view.servicesClaimingRoutes().stream()
                 .filter(service -> specs(service)
-                        .flatMap(spec -> Route.SECRET_LABELS.stream()
+                        .flatMap(spec -> Settings.SERVICE_SECRETS.stream()
                                 .flatMap(label -> Routes.secret(label, spec, view).stream()))
                         .anyMatch(own -> own.id().equals(secret)));
     }

@@ -1,14 +1,14 @@
 package io.panal.core.manager.control;
 
-import io.panal.core.model.Route;
+import io.panal.core.model.Label;
 import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import java.util.Optional;
 
 /// Refuses a [ScalePolicy] that the swarm could not follow.
@@ -49,7 +49,7 @@ final class ScaleChecks {
 
     private static String cannotWake(String caller, String sleeper) {
         return "service %1$s depends on %2$s, which may sleep, and a call by its name cannot wake it: set %3$s of %2$s to 1"
-                .formatted(caller, sleeper, ScalePolicy.MIN);
+                .formatted(caller, sleeper, Label.SCALE_MIN);
     }
 
     private static Optional<String> ofPolicy(Service service, View view) {
@@ -58,18 +58,12 @@ final class ScaleChecks {
             ScalePolicy policy = spec.scalePolicy().get();
             return ofEntrances(spec, policy, view).or(() -> ofVolumes(service, policy));
         }
-        if (spec.labels().containsKey(ScalePolicy.MAX)) {
+        if (spec.settings().scalePolicy().isPresent()) {
             return Optional.of(
                     "a global service or a job cannot scale by load: remove the labels %s*, or make it replicated"
                             .formatted(ScalePolicy.PREFIX));
         }
-        return spec.taskTemplate().containerSpec().stream()
-                .flatMap(container -> container.labels().keySet().stream())
-                .filter(label -> label.startsWith(ScalePolicy.PREFIX))
-                .findFirst()
-                .map(
-                        "%s is a label of the containers, where it has no effect: write it below deploy.labels, or give it with --label"
-                                ::formatted);
+        return Optional.empty();
     }
 
     private static Optional<String> ofEntrances(ServiceSpec spec, ScalePolicy policy, View view) {
@@ -77,11 +71,11 @@ final class ScaleChecks {
             return Optional.of((policy.maySleep()
                             ? "%smin=0 needs a route, because only its requests wake a service: add the label %s"
                             : "%srequests needs a route, because only its requests are counted: add the label %s, or scale by cpu")
-                    .formatted(ScalePolicy.PREFIX, Route.LABEL));
+                    .formatted(ScalePolicy.PREFIX, Label.HTTPS));
         }
         return policy.maySleep() && !spec.ports().isEmpty()
                 ? Optional.of("a published port cannot wake a service: remove the port, or set %s to 1"
-                        .formatted(ScalePolicy.MIN))
+                        .formatted(Label.SCALE_MIN))
                 : Optional.empty();
     }
 
@@ -92,12 +86,16 @@ final class ScaleChecks {
                 return Optional.of(
                         "volume %s has one writer, and the service would have up to %d tasks. Set %s to 1, or mount the volume read-only, or give it a label: %s=many if they can share its files, or %s=false if each node may have its own"
                                 .formatted(
-                                        use.name(), policy.max(), ScalePolicy.MAX, VolumeUse.WRITERS, VolumeUse.PIN));
+                                        use.name(),
+                                        policy.max(),
+                                        Label.SCALE_MAX,
+                                        Label.VOLUME_WRITERS,
+                                        Label.VOLUME_PIN));
             }
-            if (policy.maySleep() && VolumeSettings.orNone(use.labels()).isDump()) {
+            if (policy.maySleep() && VolumeSettings.of(use.labels()).isDump()) {
                 return Optional.of(
                         "volume %s is saved by a dump, which needs a running task: set %s to 1, or save its files"
-                                .formatted(use.name(), ScalePolicy.MIN));
+                                .formatted(use.name(), Label.SCALE_MIN));
             }
         }
         return Optional.empty();
@@ -146,7 +144,7 @@ final class ScaleChecks {
                                         asked.name(),
                                         stored.spec().replicas(),
                                         asked.replicas(),
-                                        ScalePolicy.MIN,
-                                        ScalePolicy.MAX));
+                                        Label.SCALE_MIN,
+                                        Label.SCALE_MAX));
     }
 }

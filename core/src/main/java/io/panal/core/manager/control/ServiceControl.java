@@ -6,6 +6,7 @@ import io.panal.core.manager.orchestrator.Revisions;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
+import io.panal.core.model.LabelErrors;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.PortConfig.PublishMode;
 import io.panal.core.model.Service;
@@ -67,6 +68,7 @@ final class ServiceControl {
         revision.fresh().ifPresent(turn::put);
         turn.put(service);
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(service, before));
+        LabelErrors.of(service.spec()).forEach(error -> warnings.add(error.message()));
         warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
         warnings.addAll(RouteControl.warnings(service.spec(), before));
         return new Answer.Done(service.id().value(), 0, warnings);

@@ -5,10 +5,10 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,47 +52,26 @@ final class VolumeChecks {
     }
 
     private static Optional<String> ofLabels(Service service, View view) {
-        List<ContainerSpec.Mount> mounts = service.spec()
-                .taskTemplate()
-                .containerSpec()
-                .map(ContainerSpec::mounts)
-                .orElse(List.of());
         List<VolumeUse> uses = VolumeUse.of(service, service.spec().taskTemplate(), 1);
         if (uses.stream().anyMatch(use -> use.isPinned() && use.name().length() > NAME_CHARACTERS_MAX)) {
             return Optional.of("the name of a pinned volume has at most %d characters".formatted(NAME_CHARACTERS_MAX));
         }
-        for (ContainerSpec.Mount mount : mounts) {
-            Map<String, String> labels = mount.volumeOptions()
-                    .map(ContainerSpec.Mount.VolumeOptions::labels)
-                    .orElse(Map.of());
-            Optional<String> why = refusal(labels, uses, view);
-            if (why.isPresent()) {
-                return why.map(text -> "volume %s: %s"
-                        .formatted(mount.source().isEmpty() ? "at " + mount.target() : mount.source(), text));
+        for (ContainerSpec.Mount mount : service.spec().mounts()) {
+            String secret = VolumeSettings.of(mount.volumeLabels()).repository();
+            if (!secret.isEmpty()
+                    && view.secretOfLabel(secret, mount.volumeLabels()).isEmpty()) {
+                return Optional.of("volume %s: %s".formatted(mount.source(), BackupRuns.lacking(secret)));
             }
         }
-        return Optional.empty();
-    }
-
-    private static Optional<String> refusal(Map<String, String> labels, List<VolumeUse> uses, View view) {
-        VolumeSettings settings;
-        try {
-            settings = VolumeSettings.of(labels);
-        } catch (VolumeSettings.Malformed wrong) {
-            return Optional.of(String.valueOf(wrong.getMessage()));
-        }
-        if (!settings.isKeptBy(uses, labels)) {
-            return Optional.of(VolumeSettings.NOT_PINNED);
-        }
-        return settings.repository().isEmpty()
-                        || VolumeSettings.secret(settings.repository(), labels, view)
-                                .isPresent()
-                ? Optional.empty()
-                : Optional.of(BackupRuns.lacking(settings.repository()));
+        return LabelChecks.conflicts(service, view).stream()
+                .filter(LabelChecks.Conflict::isRefused)
+                .map(LabelChecks.Conflict::message)
+                .findFirst();
     }
 
     static List<String> warnings(Service service, View view) {
         List<String> warnings = new ArrayList<>();
+        LabelChecks.conflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
         view.services().find(service.id()).ifPresent(former -> warnings.addAll(partings(former, service, view)));
         boolean isStartFirst = service.spec()
@@ -148,16 +127,13 @@ final class VolumeChecks {
 
     private static Map<String, Map<String, String>> options(Service service) {
         Map<String, Map<String, String>> options = new TreeMap<>();
-        service.spec().taskTemplate().containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
-                .forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
+        service.spec().mounts().stream().forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
         return options;
     }
 
     private static Map<String, String> places(Service service) {
         Map<String, String> places = new TreeMap<>();
-        service.spec().taskTemplate().containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
+        service.spec().mounts().stream()
                 .filter(mount -> mount.type().equals("volume"))
                 .forEach(mount -> places.put(mount.target(), mount.source()));
         return places;

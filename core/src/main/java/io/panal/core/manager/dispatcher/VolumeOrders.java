@@ -4,17 +4,18 @@ import io.panal.core.agent.Assignment;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.Repositories;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,7 +84,7 @@ final class VolumeOrders {
                                         new VolumeOrder.Trial(
                                                 writers(volume.name(), node, common),
                                                 volume.name(),
-                                                VolumeSettings.of(volume).load(),
+                                                VolumeSettings.of(volume).text(Label.BACKUP_LOAD),
                                                 true)))));
     }
 
@@ -120,8 +121,8 @@ final class VolumeOrders {
                 .map(name -> new VolumeOrder.Trial(
                         writers(name, node, common),
                         name,
-                        VolumeSettings.orNone(VolumeClaims.labels(name, common.view()))
-                                .load(),
+                        VolumeSettings.of(VolumeClaims.labels(name, common.view()))
+                                .text(Label.BACKUP_LOAD),
                         backup.isAlone() || !name.equals(volume.name())))
                 .filter(trial -> !trial.load().isEmpty() && !trial.services().isEmpty())
                 .findFirst();

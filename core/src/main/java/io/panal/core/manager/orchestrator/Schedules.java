@@ -31,16 +31,11 @@ final class Schedules {
 
     static Plan reconcile(Service service, Turn turn) {
         Optional<Schedule> schedule = service.spec().extensions().schedule();
-        if (schedule.isEmpty() || service.jobStatus().isEmpty()) {
+        Optional<Cron> times = service.spec().settings().jobSchedule();
+        if (schedule.isEmpty() || times.isEmpty() || service.jobStatus().isEmpty()) {
             return Plan.NOTHING;
         }
-        Cron cron;
-        try {
-            cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
-        } catch (Cron.Malformed _) {
-            // The leader that accepted the job may have known newer time zones. Its runs count as missed.
-            return Plan.NOTHING;
-        }
+        Cron cron = times.get();
         Plan.Builder plan = turn.plan();
         Instant shown = turn.shown();
         JobStatus status = service.jobStatus().get();

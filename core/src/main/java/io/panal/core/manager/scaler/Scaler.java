@@ -3,8 +3,8 @@ package io.panal.core.manager.scaler;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
-import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -103,7 +103,7 @@ public final class Scaler {
                 .keySet()
                 .removeIf(id -> view.services()
                         .find(id)
-                        .filter(own -> own.spec().labels().containsKey(ScalePolicy.MAX))
+                        .filter(own -> own.spec().labels().containsKey(Label.SCALE_MAX.key()))
                         .isEmpty());
         windows.entrySet()
                 .removeIf(known -> !view.services()

@@ -1,5 +1,6 @@
 package io.panal.core.manager.scheduler;
 
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.VolumeUse;
@@ -44,6 +45,6 @@ record LocalData(Node node, List<String> paths) {
 
     String refusal() {
         return "its data in %s is on the disk of %s, which cannot take it now; the volume's label %s=false lets it start without"
-                .formatted(String.join(", ", paths), node.hostname(), VolumeUse.PIN);
+                .formatted(String.join(", ", paths), node.hostname(), Label.VOLUME_PIN);
     }
 }

@@ -2,14 +2,15 @@ package io.panal.core.manager.volumes;
 
 import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,8 +36,7 @@ public final class BackupRuns {
 
     /// @param asked the secret's name; if empty, that in the volume's labels
     public static Optional<Secret> repository(String asked, Volume volume, View view) {
-        return VolumeSettings.secret(
-                asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels(), view);
+        return view.secretOfLabel(asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels());
     }
 
     /// Why [#repository] has found none.
@@ -44,7 +44,7 @@ public final class BackupRuns {
         String name = asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked;
         return name.isEmpty()
                 ? "volume %s names no repository: give its secret with %s, or in the label %s"
-                        .formatted(volume.name(), option, VolumeSettings.REPOSITORY)
+                        .formatted(volume.name(), option, Label.BACKUP_TO)
                 : lacking(name);
     }
 
@@ -73,9 +73,7 @@ public final class BackupRuns {
             Optional<Volume.Check> check = asked.check()
                     .map(command -> new Volume.Check(
                             each.backups().lastGood().orElseThrow().snapshot(),
-                            command.isEmpty()
-                                    ? VolumeSettings.of(volume).extras().check()
-                                    : command));
+                            command.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : command));
             var run = new Volume.Run(
                     asked.id(),
                     repository(asked.repository(), each, view)
@@ -107,7 +105,7 @@ public final class BackupRuns {
         Volume.Backups own = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
         if (asked.check().isPresent()) {
-            return isDue(settings.extras().verification(), own.checks().flatMap(Volume.Checks::settledUntil), turn)
+            return isDue(settings.verification(), own.checks().flatMap(Volume.Checks::settledUntil), turn)
                     ? own.checksSettled(Optional.of(turn.shown()))
                     : own;
         }
@@ -169,7 +167,7 @@ public final class BackupRuns {
         Volume.Backups known = volume.backups();
         Volume.Backups next = known.settled(kept(settings.schedule().filter(_ -> isUsed), known.settledUntil(), turn))
                 .checksSettled(kept(
-                        settings.extras().verification().filter(_ -> isUsed),
+                        settings.verification().filter(_ -> isUsed),
                         known.checks().flatMap(Volume.Checks::settledUntil),
                         turn));
         if (!next.equals(known)) {
@@ -180,7 +178,7 @@ public final class BackupRuns {
                 start(volume.withBackups(next), Optional.empty(), turn);
             }
         } else if (next.lastGood().isPresent()
-                && isDue(settings.extras().verification(), next.checks().flatMap(Volume.Checks::settledUntil), turn)) {
+                && isDue(settings.verification(), next.checks().flatMap(Volume.Checks::settledUntil), turn)) {
             start(volume.withBackups(next), Optional.of(""), turn);
         }
     }

@@ -3,12 +3,13 @@ package io.panal.core.manager.volumes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,7 @@ public final class Transfers {
         return VolumeSettings.of(companion).movesAtDrain()
                 ? Optional.empty()
                 : Optional.of("volume %s must move together with %s, and lacks the label %s=drain"
-                        .formatted(companion.name(), volume.name(), VolumeSettings.MOVE));
+                        .formatted(companion.name(), volume.name(), Label.VOLUME_MOVE));
     }
 
     public static void begin(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {

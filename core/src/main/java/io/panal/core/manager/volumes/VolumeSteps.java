@@ -1,6 +1,7 @@
 package io.panal.core.manager.volumes;
 
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
@@ -12,11 +13,11 @@ import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -142,14 +143,15 @@ public final class VolumeSteps {
             turn.delete(Kind.VOLUME, next.id());
             return;
         }
-        next = isUsed ? next.withLabels(VolumeClaims.labels(name, view)) : next;
+        Map<String, String> labels = isUsed ? VolumeClaims.labels(name, view) : next.labels();
+        next = labels.equals(next.labels()) ? next : next.withLabels(labels);
 
         if (!next.equals(found.get())) {
             turn.put(next);
         }
         if (next.backups().current().isPresent()
                 || next.backups().settledUntil().isPresent()
-                || next.labels().containsKey(VolumeSettings.REPOSITORY)) {
+                || next.labels().containsKey(Label.BACKUP_TO.key())) {
             BackupRuns.follow(next, turn);
             next = turn.view().volumes().require(next.id());
         }

@@ -4,7 +4,10 @@ import io.panal.core.api.FieldNames;
 import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.LabelErrors;
 import io.panal.core.model.Node;
+import io.panal.core.setting.LabelError;
+import io.panal.core.setting.LabelPlace;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -111,6 +114,10 @@ public final class MembershipCalls {
     }
 
     private static void check(Cluster.ClusterSpec spec) throws HttpRefusal {
+        List<LabelError> errors = LabelErrors.of(spec.labels(), LabelPlace.SWARM);
+        if (!errors.isEmpty()) {
+            throw new HttpRefusal(400, errors.getFirst().message());
+        }
         if (spec.caConfig()
                 .nodeCertExpiry()
                 .filter(expiry -> expiry.compareTo(LEAST_EXPIRY) < 0)

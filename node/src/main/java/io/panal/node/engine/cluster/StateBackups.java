@@ -9,11 +9,14 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Label;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
+import io.panal.core.setting.LabelPlace;
 import io.panal.core.store.View;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.swarm.Swarm;
@@ -40,8 +43,8 @@ import java.util.stream.Stream;
 final class StateBackups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StateBackups.class.getName());
     private static final List<String> SETTINGS = List.of("to", "schedule", "timezone", "keep");
-    private static final String LAST = VolumeSettings.BACKUP + "last";
-    private static final String ERROR = VolumeSettings.BACKUP + "error";
+    private static final String LAST = "io.panal.backup." + "last";
+    private static final String ERROR = "io.panal.backup." + "error";
     private static final Duration LOOK = Duration.ofSeconds(20);
     private static final int ATTEMPTS = 3;
     private static final Duration RETRY = Duration.ofMinutes(5);
@@ -68,16 +71,16 @@ final class StateBackups implements AutoCloseable {
         Instant began = Instant.now();
         View view = swarm.view();
         Map<String, String> labels = settingsOf(view);
-        if (asked.containsKey("to") && !asked.get("to").equals(labels.get(VolumeSettings.BACKUP + "to"))) {
+        if (asked.containsKey("to") && !asked.get("to").equals(labels.get(Label.BACKUP_TO.key()))) {
             // The rules of one repository must delete nothing in another.
             labels.clear();
         }
         SETTINGS.stream()
                 .filter(asked::containsKey)
-                .forEach(key -> labels.put(VolumeSettings.BACKUP + key, asked.getOrDefault(key, "")));
+                .forEach(key -> labels.put("io.panal.backup." + key, asked.getOrDefault(key, "")));
         Saved saved = save(view, labels);
         if (asked.containsKey("schedule") || labels.equals(settingsOf(view))) {
-            SETTINGS.forEach(key -> labels.putIfAbsent(VolumeSettings.BACKUP + key, ""));
+            SETTINGS.forEach(key -> labels.putIfAbsent("io.panal.backup." + key, ""));
             note(labels, began, saved.notice());
         }
         return saved;
@@ -90,16 +93,16 @@ final class StateBackups implements AutoCloseable {
     private static Map<String, String> settingsOf(View view) {
         Map<String, String> labels = new TreeMap<>(labelsOf(view));
         labels.keySet()
-                .retainAll(SETTINGS.stream().map(VolumeSettings.BACKUP::concat).toList());
+                .retainAll(SETTINGS.stream().map("io.panal.backup."::concat).toList());
         return labels;
     }
 
     private static VolumeSettings read(Map<String, String> labels) throws HttpRefusal {
-        try {
-            return VolumeSettings.of(labels);
-        } catch (VolumeSettings.Malformed wrong) {
-            throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
+        Settings settings = Settings.of(labels, LabelPlace.SWARM);
+        if (!settings.errors().isEmpty()) {
+            throw new HttpRefusal(400, settings.errors().getFirst().message());
         }
+        return new VolumeSettings(settings);
     }
 
     private Saved save(View view, Map<String, String> labels) throws IOException, InterruptedException {

@@ -5,10 +5,10 @@ import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
 import io.panal.core.volume.Repositories;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.http.HttpRefusal;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Backup;
@@ -48,12 +48,11 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         }
         Map<String, String> labels =
                 view.volumeNamed(name).map(Volume::labels).orElseGet(() -> VolumeClaims.labels(name, view));
-        String secret = asked.isEmpty() ? VolumeSettings.orNone(labels).repository() : asked;
+        String secret = asked.isEmpty() ? VolumeSettings.of(labels).repository() : asked;
         if (secret.isEmpty()) {
             throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
         }
-        return VolumeSettings.secret(secret, labels, view)
-                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
+        return view.secretOfLabel(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
     }
 
     /// Oldest first.

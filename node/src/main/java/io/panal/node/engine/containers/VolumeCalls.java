@@ -3,9 +3,9 @@ package io.panal.node.engine.containers;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.api.Filters;
+import io.panal.core.api.HostRequests;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateVolume;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -82,17 +82,7 @@ public final class VolumeCalls {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
         String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
         var wish = new Volumes.Wish(name, body.driver(), body.driverOpts(), "");
-        // Compose sends a file's labels, which are meant for the same file's stack.
-        Optional<String> setting = body.labels().keySet().stream()
-                .filter(label ->
-                        VolumeSettings.isSetting(label) && !body.labels().containsKey("com.docker.compose.project"))
-                .findFirst();
-        if (setting.isPresent()) {
-            throw new HttpRefusal(
-                    400,
-                    "the swarm reads label %1$s only from a service's mount: give it to the volume in the compose file, or use --mount src=%2$s,dst=PATH,volume-label=%1$s=VALUE"
-                            .formatted(setting.get(), name));
-        }
+        HostRequests.checkLabels(body.labels());
         JsonBodies.json(call, 201, shown(own.ensure(wish, body.labels())));
     }
 

@@ -1,0 +1,67 @@
+package io.panal.compose.stack;
+
+import io.panal.core.model.Label;
+import io.panal.core.model.LabelErrors;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.setting.LabelError;
+import io.panal.core.setting.LabelPlace;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Runs the leader's parser on each map of labels in a project, so that its errors have a line.
+final class ProjectLabels {
+    private ProjectLabels() {}
+
+    /// Checks the top-level definitions. Those of volumes count together with their mounts.
+    static void checkDefinitions(ProjectPart root) {
+        root.named("networks").values().forEach(network -> check(network, LabelPlace.OTHER));
+        root.named("secrets").values().forEach(secret -> check(secret, LabelPlace.SECRET));
+        root.named("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));
+    }
+
+    /// @param labels of the service, with those that other keys have added
+    static void checkService(ProjectPart service, Map<String, String> labels) {
+        refuse(service.part("deploy"), LabelErrors.of(labels, LabelPlace.SERVICE));
+        refuse(
+                service,
+                LabelErrors.ofContainers(
+                        service.pairs("labels"), service.part("deploy").pairs("labels")));
+        check(service.part("build"), LabelPlace.OTHER);
+    }
+
+    /// The labels of a volume's mount.
+    ///
+    /// @param options the mount's `volume`
+    /// @param definition in the top-level `volumes`; empty for an anonymous or external volume
+    static Map<String, String> ofMount(ProjectPart options, Optional<ProjectPart> definition, Project project) {
+        Map<String, String> labels = new TreeMap<>(options.pairs("labels"));
+        definition.map(project.volumes()::labels).ifPresent(labels::putAll);
+        List<LabelError> errors = LabelErrors.of(labels, LabelPlace.VOLUME);
+        refuse(options, errors);
+        definition.ifPresent(part -> refuse(part, errors));
+        String key = Label.BACKUP_TO.key();
+        String secret = VolumeSettings.of(labels).repository();
+        if (!secret.isEmpty()) {
+            ProjectPart owner =
+                    definition.filter(part -> part.part("labels").has(key)).orElse(options);
+            labels.put(key, project.secretOfLabel(secret, owner.part("labels"), key));
+        }
+        return labels;
+    }
+
+    private static void check(ProjectPart owner, LabelPlace place) {
+        refuse(owner, LabelErrors.of(owner.pairs("labels"), place));
+    }
+
+    /// Reports the errors of the labels that this part has written.
+    private static void refuse(ProjectPart owner, List<LabelError> errors) {
+        ProjectPart labels = owner.part("labels");
+        for (LabelError error : errors) {
+            if (labels.mapping().entries().containsKey(error.label())) {
+                labels.refuse(error.label(), error.reason());
+            }
+        }
+    }
+}

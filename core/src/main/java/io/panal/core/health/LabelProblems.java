@@ -1,0 +1,91 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Config;
+import io.panal.core.model.Label;
+import io.panal.core.model.LabelErrors;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.Stored;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.LabelError;
+import io.panal.core.store.Kind;
+import io.panal.core.store.Mounts;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Stored labels that do not have the effect which they promise.
+final class LabelProblems {
+    private LabelProblems() {}
+
+    static List<Problem> of(Observation seen) {
+        View view = seen.view();
+        List<Problem> found = new ArrayList<>();
+        Stream.of(
+                        view.table(Kind.CLUSTER),
+                        view.services(),
+                        view.secrets(),
+                        view.configs(),
+                        view.networks(),
+                        view.nodes())
+                .<Stored<?>>flatMap(table -> table.all().stream())
+                .forEach(object -> LabelErrors.of(object).stream()
+                        .findFirst()
+                        .ifPresent(error -> found.add(problem(object, error, seen))));
+        view.volumesMounted().forEach(volume -> ofVolume(volume, seen).ifPresent(found::add));
+        return found;
+    }
+
+    private static Optional<Problem> ofVolume(String volume, Observation seen) {
+        View view = seen.view();
+        List<VolumeUse> uses = new ArrayList<>();
+        for (Mounts.User user : view.mounts().usersOf(volume)) {
+            if (!uses.addAll(VolumeClaims.usesOf(volume, user, view).stream()
+                    .filter(use -> LabelErrors.hasSettings(use.labels()))
+                    .toList())) {
+                continue;
+            }
+            Optional<LabelError> error = LabelErrors.conflict(uses).or(() -> unsaved(uses.getLast(), user, view));
+            if (error.isPresent()) {
+                return Optional.of(problem(view.services().require(user.service()), error.get(), seen));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Only a node can tell that it has a volume of this name with a file system of its own, which is never pinned.
+    private static Optional<LabelError> unsaved(VolumeUse use, Mounts.User user, View view) {
+        boolean isUnsaved = view.volumeNamed(use.name()).isEmpty()
+                && VolumeSettings.of(use.labels()).schedule().isPresent()
+                && VolumeClaims.pinnedTo(use.name(), user, view).stream()
+                        .anyMatch(task -> task.status().containerStatus().isPresent());
+        String reason = "only a pinned volume is backed up, and a node has this one with driver options";
+        return isUnsaved
+                ? Optional.of(new LabelError("volume " + use.name(), Label.BACKUP_SCHEDULE.key(), reason))
+                : Optional.empty();
+    }
+
+    private static Problem problem(Stored<?> object, LabelError error, Observation seen) {
+        String name = switch (object) {
+            case Service service -> "service " + service.spec().name();
+            case Secret secret -> "secret " + secret.spec().name();
+            case Config config -> "config " + config.spec().name();
+            case Network network -> "network " + network.spec().name();
+            case Node node -> "node " + node.hostname();
+            case Stored<?> _ -> "the swarm";
+        };
+        Condition wrong = Condition.warning(
+                        Condition.Kind.LABELS, name + ": " + error.message(), "correct the label, or remove it")
+                .withSubject(name + "/" + error.part())
+                .withSince(seen.dated(object.meta().updatedAt()));
+        return Problem.of(
+                object instanceof Service service ? Problem.Subject.of(service) : Problem.Subject.SWARM, wrong);
+    }
+}

@@ -1,0 +1,143 @@
+package io.panal.core.manager.control;
+
+import static io.panal.core.setting.LabelPlace.CONFIG;
+import static io.panal.core.setting.LabelPlace.OTHER;
+import static io.panal.core.setting.LabelPlace.SECRET;
+import static io.panal.core.setting.LabelPlace.SWARM;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.LabelErrors;
+import io.panal.core.model.Service;
+import io.panal.core.model.Stored;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.LabelError;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Refuses a change that brings a wrong label of Panal into the state.
+///
+/// An error that is stored already is a problem, and must not keep anybody from scaling or draining. Only the
+/// deployment of a file, which states all labels anew, is refused for it.
+final class LabelChecks {
+    private LabelChecks() {}
+
+    /// Two mounts of a volume that contradict each other.
+    ///
+    /// @param isRefused false if it is stored already, or if the other service may be about to get the same change
+    record Conflict(String message, boolean isRefused) {}
+
+    static Optional<Answer> refusal(Command command, View view) {
+        return addedErrors(command, view).stream().findFirst().map(error -> Answers.invalid(error.message()));
+    }
+
+    private static List<LabelError> addedErrors(Command command, View view) {
+        return switch (command) {
+            case Command.OfUser request -> addedErrors(request.command(), view);
+            case Command.CreateService create -> LabelErrors.of(create.spec());
+            case Command.CreateNetwork create -> LabelErrors.of(create.spec().labels(), OTHER);
+            case Command.CreateSecret create -> LabelErrors.of(create.spec().labels(), SECRET);
+            case Command.CreateConfig create -> LabelErrors.of(create.spec().labels(), CONFIG);
+            case Command.UpdateService update
+            when !update.rollback() ->
+                added(
+                        LabelErrors.of(update.spec()),
+                        isOfFile(update.deployment())
+                                ? Optional.empty()
+                                : view.services().find(update.id()));
+            case Command.UpdateSecret update ->
+                added(LabelErrors.of(update.labels(), SECRET), view.secrets().find(update.id()));
+            case Command.UpdateConfig update ->
+                added(LabelErrors.of(update.labels(), CONFIG), view.configs().find(update.id()));
+            case Command.UpdateNode update ->
+                added(
+                        LabelErrors.of(update.spec().labels(), OTHER),
+                        view.nodes().find(update.id()));
+            case Command.UpdateCluster update ->
+                added(LabelErrors.of(update.spec().labels(), SWARM), view.cluster());
+            case Command _ -> List.of();
+        };
+    }
+
+    private static List<LabelError> added(List<LabelError> errors, Optional<? extends Stored<?>> stored) {
+        if (errors.isEmpty() || stored.isEmpty()) {
+            return errors;
+        }
+        Set<LabelError> known = new LinkedHashSet<>(LabelErrors.of(stored.get()));
+        return errors.stream().filter(error -> !known.contains(error)).toList();
+    }
+
+    private static boolean isOfFile(Optional<Deployment> deployment) {
+        return deployment.filter(run -> !run.id().isEmpty()).isPresent();
+    }
+
+    /// Judges the settings that a service's volumes would have together with their other mounts.
+    ///
+    /// @param view before the request
+    static List<Conflict> conflicts(Service next, View view) {
+        List<Conflict> conflicts = new ArrayList<>();
+        if (next.spec().mounts().stream().noneMatch(mount -> LabelErrors.hasSettings(mount.volumeLabels()))) {
+            return conflicts;
+        }
+        Map<String, List<VolumeUse>> byVolume = VolumeUse.all(next)
+                .distinct()
+                .collect(Collectors.groupingBy(VolumeUse::name, TreeMap::new, Collectors.toList()));
+        byVolume.forEach((volume, uses) -> {
+            LabelErrors.conflict(uses).ifPresent(error -> conflicts.add(new Conflict(error.message(), true)));
+            for (Service other : view.servicesMounting(volume)) {
+                if (!other.id().equals(next.id())) {
+                    conflict(next, uses, other, view).ifPresent(conflicts::add);
+                }
+            }
+        });
+        return conflicts;
+    }
+
+    private static Optional<Conflict> conflict(Service next, List<VolumeUse> uses, Service other, View view) {
+        String volume = uses.getFirst().name();
+        List<VolumeUse> others = storedUses(volume, other, view);
+        return LabelErrors.conflict(
+                        Stream.concat(others.stream(), uses.stream()).toList())
+                .map(error -> {
+                    Map<String, String> previous = merged(storedUses(volume, next, view));
+                    boolean mayPass = isOfFile(next.deployment())
+                            ? mayFollow(other, next)
+                            : previous.equals(merged(uses)) || previous.equals(merged(others));
+                    String advice = mayPass
+                            ? "%s, until service %s gets the same labels"
+                            : "%s, because service %s has labels for the same volume: give both the same, or keep them on one";
+                    return new Conflict(
+                            advice.formatted(error.message(), other.spec().name()), !mayPass);
+                });
+    }
+
+    /// Clients send a file's services one by one, so a label of a shared volume has two values in between.
+    private static boolean mayFollow(Service other, Service next) {
+        Deployment run = next.deployment().orElseThrow();
+        return other.deployment().filter(run::isSameAs).isEmpty()
+                && Stacks.of(other.spec().labels()).equals(Stacks.of(next.spec().labels()))
+                && (!run.isListed() || run.sharers().anyMatch(other.spec().name()::equals));
+    }
+
+    private static List<VolumeUse> storedUses(String volume, Service service, View view) {
+        return view.mounts().usersOf(volume).stream()
+                .filter(user -> user.service().equals(service.id()))
+                .flatMap(user -> VolumeClaims.usesOf(volume, user, view).stream())
+                .toList();
+    }
+
+    private static Map<String, String> merged(List<VolumeUse> uses) {
+        Map<String, String> labels = new TreeMap<>();
+        uses.forEach(use -> labels.putAll(LabelErrors.shared(use)));
+        return labels;
+    }
+}

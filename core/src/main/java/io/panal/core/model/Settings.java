@@ -1,0 +1,184 @@
+package io.panal.core.model;
+
+import io.panal.core.schedule.Cron;
+import io.panal.core.setting.LabelError;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
+import io.panal.core.text.Printable;
+import io.panal.core.text.Suggestions;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// The typed values of one map of labels: the only parser of the table [Label]. Immutable.
+///
+/// A label that cannot be read is in [#errors], and the others still count. The leader refuses a change that adds an
+/// error, and lists the errors of stored labels as problems.
+public final class Settings {
+    /// The rows of [Label], in its order.
+    public static final List<Setting<?>> ALL = rows();
+
+    /// The labels of a service that name secrets.
+    public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
+
+    /// A search for the nearest key takes a millisecond, and a request may have thousands of labels.
+    private static final int SUGGESTIONS_MAX = 20;
+
+    private final Map<String, Object> values = new TreeMap<>();
+    private final List<LabelError> errors = new ArrayList<>();
+    private final RouteClaim routeClaim;
+    private final Optional<ScalePolicy> scalePolicy;
+    private final ServiceExtensions extensions;
+    private final Optional<Cron> jobSchedule;
+
+    Settings(Map<String, String> labels, LabelPlace place) {
+        labels.forEach((key, text) -> {
+            if (Setting.isReserved(key)) {
+                parse(key, text.strip(), place);
+            }
+        });
+        for (String key : values.keySet()) {
+            definition(key)
+                    .flatMap(Setting::prerequisite)
+                    .filter(needed -> labels.getOrDefault(needed.key(), "").isBlank())
+                    .ifPresent(needed -> reject(key, "it needs the label " + needed));
+        }
+        routeClaim = place == LabelPlace.SERVICE ? new RouteLabels(this).claim(labels) : RouteClaim.NONE;
+        scalePolicy = ScalePolicy.of(this);
+        extensions = ServiceExtensions.of(this);
+        jobSchedule = find(Label.SCHEDULE)
+                .flatMap(job -> checked(Label.SCHEDULE.key(), () -> Cron.of(job.cron(), job.timeZone())));
+        VolumeSettings.check(this);
+        HttpsSettings.check(this);
+    }
+
+    /// Costs nothing for the labels of a spec, which keep the result.
+    public static Settings of(Map<String, String> labels, LabelPlace place) {
+        return Labels.of(labels, place).settings();
+    }
+
+    public static Settings ofService(Map<String, String> labels) {
+        return of(labels, LabelPlace.SERVICE);
+    }
+
+    /// The row of a key; empty if it has none.
+    public static Optional<Setting<?>> definition(String key) {
+        return ALL.stream().filter(setting -> setting.matches(key)).findFirst();
+    }
+
+    /// Empty if the label is missing or cannot be read.
+    public <T> Optional<T> find(Setting<T> setting) {
+        return Optional.ofNullable(values.get(setting.key())).map(value -> typed(setting, value));
+    }
+
+    /// The value of a setting that has a default.
+    public <T> T value(Setting<T> setting) {
+        return find(setting)
+                .orElseGet(() -> setting.defaultValue().orElseThrow().value());
+    }
+
+    /// The values of a setting whose key ends with `NAME`, sorted by those names.
+    public <T> Map<String, T> byName(Setting<T> setting) {
+        Map<String, T> named = new TreeMap<>();
+        values.forEach((key, value) -> {
+            if (setting.matches(key)) {
+                named.put(key.substring(setting.keyFor("").length()), typed(setting, value));
+            }
+        });
+        return named;
+    }
+
+    /// Errors of single labels come first, so that a misspelt label precedes the complaint that it is missing.
+    public List<LabelError> errors() {
+        return List.copyOf(errors);
+    }
+
+    /// Has no routes if one of their labels is wrong, because that label may be a guard.
+    public RouteClaim routeClaim() {
+        return routeClaim;
+    }
+
+    public Optional<ScalePolicy> scalePolicy() {
+        return scalePolicy;
+    }
+
+    public ServiceExtensions extensions() {
+        return extensions;
+    }
+
+    public Optional<Cron> jobSchedule() {
+        return jobSchedule;
+    }
+
+    private void parse(String key, String text, LabelPlace place) {
+        Optional<Setting<?>> found = definition(key);
+        if (found.isEmpty()) {
+            reject(key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestion(key, place) : ""));
+        } else if (!found.get().places().contains(place)) {
+            reject(key, "it has no effect here: give it to " + found.get().directions());
+        } else if (!text.isEmpty() || !found.get().mayBeEmpty()) {
+            checked(key, () -> found.get().type().parser().apply(text)).ifPresent(value -> values.put(key, value));
+        }
+    }
+
+    private static String suggestion(String key, LabelPlace place) {
+        String typed = Printable.line(key, 80);
+        Map<String, Setting<?>> candidates = new LinkedHashMap<>();
+        for (Setting<?> setting : ALL) {
+            String[] parts = typed.split("\\.", setting.key().split("\\.", -1).length);
+            candidates.put(setting.keyFor(parts[parts.length - 1]), setting);
+        }
+        String nearest = Suggestions.nearest(typed, candidates.keySet(), 200).orElseThrow();
+        Setting<?> setting = Objects.requireNonNull(candidates.get(nearest));
+        return "; did you mean %s?".formatted(nearest)
+                + (setting.places().contains(place) ? "" : " Give that to " + setting.directions());
+    }
+
+    /// Runs a parser or a constructor, and notes its refusal as an error of a label.
+    <T> Optional<T> checked(String key, Supplier<T> parser) {
+        try {
+            return Optional.of(parser.get());
+        } catch (IllegalArgumentException wrong) {
+            reject(key, String.valueOf(wrong.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /// For rules about several labels, which the constructor runs.
+    void require(boolean holds, Setting<?> setting, String reason) {
+        if (!holds) {
+            reject(setting.key(), reason);
+        }
+    }
+
+    Optional<LabelError> errorBelow(String prefix) {
+        return errors.stream().filter(error -> error.label().startsWith(prefix)).findFirst();
+    }
+
+    private void reject(String key, String reason) {
+        errors.add(new LabelError("", key, reason));
+    }
+
+    @SuppressWarnings("unchecked") // only the setting's own parser has put a value under its key
+    private static <T> T typed(Setting<T> unused, Object value) {
+        return (T) value;
+    }
+
+    private static List<Setting<?>> rows() {
+        List<Setting<?>> rows = new ArrayList<>();
+        for (Field row : Label.class.getFields()) {
+            try {
+                rows.add((Setting<?>) row.get(null));
+            } catch (IllegalAccessException impossible) {
+                throw new IllegalStateException("cannot read the public field " + row, impossible);
+            }
+        }
+        return List.copyOf(rows);
+    }
+}

@@ -1,0 +1,82 @@
+package io.panal.core.setting;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The definition of one label.
+///
+/// @param key such as `io.panal.scale.min`; one that ends with `.NAME` stands for any name there
+/// @param defaultValue counts if the label is missing
+/// @param setter the least role that may write the label
+/// @param isVisible whether viewers see the value
+/// @param prerequisite the label without which this one would have no effect
+public record Setting<T>(
+        String key,
+        List<LabelPlace> places,
+        ValueType<T> type,
+        Optional<Default<T>> defaultValue,
+        Role setter,
+        boolean isVisible,
+        Optional<Setting<?>> prerequisite) {
+    public static final String PREFIX = "io.panal.";
+    private static final String ANY_NAME = "NAME";
+
+    public enum Role {
+        DEPLOYER,
+        ADMIN
+    }
+
+    /// @param text the value as a user would write it
+    public record Default<T>(String text, T value) {}
+
+    /// @param name the key without [#PREFIX]
+    public static <T> Setting<T> label(String name, ValueType<T> type, Role setter, LabelPlace... places) {
+        return new Setting<>(PREFIX + name, List.of(places), type, Optional.empty(), setter, false, Optional.empty());
+    }
+
+    public Setting<T> orElse(String text) {
+        var parsed = new Default<>(text, type.parser().apply(text));
+        return new Setting<>(key, places, type, Optional.of(parsed), setter, isVisible, prerequisite);
+    }
+
+    public Setting<T> visible() {
+        return new Setting<>(key, places, type, defaultValue, setter, true, prerequisite);
+    }
+
+    public Setting<T> needs(Setting<?> other) {
+        return new Setting<>(key, places, type, defaultValue, setter, isVisible, Optional.of(other));
+    }
+
+    /// Whether a key is meant for Panal, also with capitals or with another sign after `io.panal`.
+    public static boolean isReserved(String key) {
+        int dot = PREFIX.length() - 1;
+        return key.regionMatches(true, 0, PREFIX, 0, dot)
+                && (key.length() == dot || !Character.isLetterOrDigit(key.charAt(dot)));
+    }
+
+    /// The key with this in place of `NAME`.
+    public String keyFor(String name) {
+        return key.replace(ANY_NAME, name);
+    }
+
+    public boolean matches(String label) {
+        return key.endsWith(ANY_NAME) ? label.startsWith(keyFor("")) : label.equals(key);
+    }
+
+    /// Whether an empty value counts as no label, as when a variable switches a backup off. An empty guard of a
+    /// service must not open its route.
+    public boolean mayBeEmpty() {
+        return defaultValue.isEmpty() && (places.contains(LabelPlace.VOLUME) || places.contains(LabelPlace.SWARM));
+    }
+
+    /// Where the label belongs, and how to put it there.
+    public String directions() {
+        return places.stream().map(LabelPlace::directions).collect(Collectors.joining(", or to "));
+    }
+
+    @Override
+    public String toString() {
+        return key;
+    }
+}

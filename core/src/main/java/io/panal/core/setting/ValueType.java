@@ -1,0 +1,110 @@
+package io.panal.core.setting;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.schedule.Cron;
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Durations;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// How the text of a label becomes a value.
+///
+/// @param description continues "write ...", and is followed by the example
+/// @param pattern a regular expression of Java and of JSON Schema that every valid text matches as a whole
+/// @param parser gets a text without blanks at its ends; throws `IllegalArgumentException` with a reason for users
+public record ValueType<T>(String description, String example, String pattern, Function<String, T> parser) {
+    public static final String ANYTHING = "[\\s\\S]*";
+
+    public static final ValueType<String> TEXT = text("a text", "value", ANYTHING);
+    public static final ValueType<String> COMMAND = text("a shell command", "sync", ANYTHING);
+    public static final ValueType<String> SECRET_NAME = text("the name of a secret", "my-secret", "[\\w.-]+");
+    public static final ValueType<Boolean> BOOLEAN =
+            of("true or false", "true", "true|false|True|False|TRUE|FALSE|t|f|T|F|1|0", Booleans::parse);
+    public static final ValueType<Long> COUNT =
+            text("a whole number", "2", "[0-9]{1,9}").map(Long::valueOf);
+    public static final ValueType<Integer> LIMIT =
+            text("a number from 1 to 999999", "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
+    public static final ValueType<Double> AMOUNT = text(
+                    "a number above 0", "0.7", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
+            .map(Double::valueOf);
+    public static final ValueType<Duration> DURATION =
+            of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
+    public static final ValueType<Duration> DELAY = of(
+            "a time from 1s to 168h",
+            "15m",
+            DURATION.pattern,
+            text -> Durations.parse(text).filter(time -> time.toSeconds() >= 1 && time.toSeconds() <= 168 * 3600));
+    public static final ValueType<Cron> CRON = new ValueType<>(
+            "five fields as in crontab, or a word",
+            "@daily",
+            "@[A-Za-z]+|\\S+(\\s+\\S+){4}",
+            text -> Cron.of(text, ""));
+    public static final ValueType<ZoneId> TIME_ZONE =
+            new ValueType<>("a time zone", "Europe/Madrid", "[\\w/+:-]*", Cron::zone);
+
+    /// A type whose only reason for a refusal is its description.
+    public static <T> ValueType<T> of(
+            String description, String example, String pattern, Function<String, Optional<T>> parser) {
+        return new ValueType<>(description, example, pattern, text -> {
+            Optional<T> value = text.matches(pattern) ? parser.apply(text) : Optional.empty();
+            return value.orElseThrow(() -> new IllegalArgumentException(
+                    "write " + description + (description.contains(example) ? "" : ", such as " + example)));
+        });
+    }
+
+    public static ValueType<String> text(String description, String example, String pattern) {
+        return of(description, example, pattern, Optional::of);
+    }
+
+    /// The constants of an enum, in lower case.
+    public static <E extends Enum<E>> ValueType<E> oneOf(E[] constants) {
+        List<String> words = Stream.of(constants)
+                .map(constant -> constant.name().toLowerCase(Locale.ROOT))
+                .toList();
+        return oneOf(words).map(word -> constants[words.indexOf(word)]);
+    }
+
+    public static ValueType<String> oneOf(List<String> words) {
+        String others = String.join(", ", words.subList(0, words.size() - 1));
+        return text(others + " or " + words.getLast(), words.getFirst(), String.join("|", words));
+    }
+
+    /// A record without unknown fields.
+    public static <T> ValueType<T> json(Class<T> type, String example) {
+        return text("a JSON object", example, "\\{" + ANYTHING + "\\}").map(text -> {
+            try {
+                return Codec.JSON.readWhole(text.getBytes(StandardCharsets.UTF_8), type);
+            } catch (Codec.Malformed wrong) {
+                throw new IllegalArgumentException(wrong.getMessage(), wrong);
+            }
+        });
+    }
+
+    /// Any number of such values, with commas between them.
+    public ValueType<List<T>> list() {
+        return new ValueType<>(
+                description + ", or several with commas",
+                example,
+                "[\\s,]*((%s)\\s*(,[\\s,]*|$))*".formatted(pattern),
+                text -> split(text).stream().map(parser).toList());
+    }
+
+    /// The entries of a list with commas.
+    public static List<String> split(String text) {
+        return Stream.of(text.split(",", -1))
+                .map(String::strip)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+    }
+
+    /// @param next may throw as the parser does
+    public <R> ValueType<R> map(Function<T, R> next) {
+        return new ValueType<>(description, example, pattern, parser.andThen(next));
+    }
+}

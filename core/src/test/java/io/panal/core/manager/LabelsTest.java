@@ -1,0 +1,137 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problem;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Id;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Labels that several services give one volume, and labels that an earlier release has stored.
+class LabelsTest {
+    private static final String DUMP = "backup.to=offsite backup.schedule=@daily backup.dump=pg_dump";
+
+    private final FakeCluster cluster = FakeCluster.of(1);
+
+    @BeforeEach
+    void createRepository() {
+        cluster.ask(new Command.CreateSecret(
+                new Id<>("offsite"),
+                new Secret.SecretSpec("offsite", Map.of(), "YQ==", Optional.empty(), Optional.empty())));
+    }
+
+    /// @param pairs labels of the volume without `io.panal.`, with blanks between them
+    private static ServiceSpec mounting(String name, String pairs) {
+        ObjectNode spec = (ObjectNode) Codec.JSON.tree(FakeCluster.replicated(name, 1, "db:1"));
+        ObjectNode labels = spec.withArray("/TaskTemplate/ContainerSpec/Mounts")
+                .addObject()
+                .put("Type", "volume")
+                .put("Source", "rows")
+                .put("Target", "/rows")
+                .put("ReadOnly", !name.equals("db"))
+                .withObject("/VolumeOptions/Labels");
+        Stream.of(pairs.split(" "))
+                .map(pair -> pair.split("=", 2))
+                .forEach(pair -> labels.put("io.panal." + pair[0], pair[1]));
+        return Codec.JSON.bind(spec, ServiceSpec.class);
+    }
+
+    private void storeUnchecked(Id<Service> id, ServiceSpec spec) {
+        Service service = cluster.settle().service(id);
+        cluster.view = cluster.view.after(
+                new Batch(cluster.now, List.of(new Change.Put(service.respecified(spec, service.revision())))));
+        cluster.manager = new Manager();
+        cluster.lead();
+        cluster.settle();
+    }
+
+    private List<String> problems() {
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)).stream()
+                .filter(problem -> problem.kind() == Condition.Kind.LABELS)
+                .map(Problem::cause)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup.by=pause,it must be dump", "backup.dump=true,it has two values"})
+    void aReaderCannotContradictTheWriter(String label, String reason) {
+        cluster.create(mounting("db", DUMP));
+
+        assertThat(cluster.tryCreate(mounting("reader", label)).toString()).contains(reason, "service db");
+        assertThat(cluster.view.serviceNamed("reader")).isEmpty();
+    }
+
+    @Test
+    void servicesThatAgreedChangeOneAfterTheOtherAndAreAProblemInBetween() {
+        Id<Service> db = cluster.create(mounting("db", DUMP));
+        Id<Service> reader = cluster.create(mounting("reader", DUMP));
+
+        assertThat(cluster.update(db, mounting("db", DUMP + "all")).toString()).contains("until service reader");
+        assertThat(problems()).singleElement().asString().contains("two values");
+        cluster.update(reader, mounting("reader", DUMP + "all"));
+        assertThat(problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"backup.by=pause", "backups.to=offsite", "backup.timezone=Mars/Olympus", "backup.keep=some"})
+    void aStoredMistakeIsAProblemThatStopsNeitherBackupsNorUpdates(String label) {
+        cluster.create(mounting("db", DUMP));
+        Id<Service> reader = cluster.create(mounting("reader", DUMP));
+
+        storeUnchecked(reader, mounting("reader", label));
+
+        Volume volume = cluster.view.volumeNamed("rows").orElseThrow();
+        String key = "io.panal." + label.split("=")[0];
+        assertThat(volume.labels()).containsKey(key);
+        assertThat(volume.backups().settledUntil()).isPresent();
+        assertThat(VolumeSettings.of(volume).method()).contains(VolumeSettings.Method.DUMP);
+        assertThat(problems()).singleElement().asString().contains(key);
+        assertThat(cluster.update(reader, mounting("reader", label)))
+                .isInstanceOf(Answer.Done.class)
+                .asString()
+                .contains(key);
+    }
+
+    @Test
+    void copiesOfASpecShareWhatWasParsed() {
+        ServiceSpec spec = FakeCluster.replicated("web", 1, "web:1", """
+                , "Labels": {"io.panal.scale.max": "3", "io.panal.scale.cpu": "1"}""");
+
+        assertThat(spec.withScaledCount(2))
+                .isNotEqualTo(spec)
+                .extracting(ServiceSpec::settings)
+                .isSameAs(spec.settings());
+    }
+
+    @Test
+    void theExampleOfEachTypeIsValid() {
+        assertThat(Settings.ALL).allSatisfy(setting -> {
+            assertThat(setting.type().example()).matches(setting.type().pattern());
+            assertThat(setting.type().parser().apply(setting.type().example())).isNotNull();
+        });
+    }
+}
