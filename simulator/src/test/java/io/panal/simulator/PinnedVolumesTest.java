@@ -79,6 +79,28 @@ class PinnedVolumesTest {
     }
 
     @Test
+    void aVolumeWithManyWritersIsUpdatedStartFirst() {
+        String mount = "files,io.panal.volume.writers=many";
+        swarm.volumeInvariants().share("files");
+        deploy("web", 1, mount);
+
+        swarm.await(swarm.managers().getFirst(), user.deploy(VolumeUser.spec("web", "db:2", 1, "", mount)));
+
+        assertThat(user.live("web")).hasSize(2);
+        swarm.world().advance(Duration.ofMinutes(1));
+        assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
+    }
+
+    @Test
+    void scalingDownWarnsIfASlotThatStaysCannotRun() {
+        deploy("db", 3, "rows-{{.Task.Slot}}");
+        swarm.crash(user.ownerOf("rows-1"));
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(deploy("db", 1, "rows-{{.Task.Slot}}").toString()).contains("one that stays cannot run", "rows-1");
+    }
+
+    @Test
     void servicesThatShareAVolumeRunAndMoveTogetherWhateverTheirRestartPolicy() {
         swarm.volumeInvariants().share("files");
         deploy("db", 1, "rows", "files");

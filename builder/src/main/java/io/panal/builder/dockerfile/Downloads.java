@@ -55,7 +55,7 @@ final class Downloads {
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
         try (var client = new WebClient(Outside.ofProcess(), LONGEST_CONNECTING)) {
-            HttpResponse<InputStream> answer = follow(client, uri);
+            HttpResponse<InputStream> answer = follow(client, uri, !checksum.isEmpty());
             try (InputStream body = answer.body()) {
                 if (answer.statusCode() >= FIRST_ERROR) {
                     throw new BuildException(
@@ -63,7 +63,7 @@ final class Downloads {
                 }
                 if (answer.statusCode() >= FIRST_REDIRECT) {
                     throw new BuildException(
-                            "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address"
+                            "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address, or ADD --checksum"
                                     .formatted(address, answer.statusCode()));
                 }
                 String digest = "sha256:" + write(body, file, allowance);
@@ -82,8 +82,8 @@ final class Downloads {
         }
     }
 
-    /// Follows redirects, but none from HTTPS to HTTP.
-    private static HttpResponse<InputStream> follow(WebClient client, URI first)
+    /// Follows redirects, but from HTTPS to HTTP only if a checksum protects the content.
+    private static HttpResponse<InputStream> follow(WebClient client, URI first, boolean isChecked)
             throws IOException, InterruptedException {
         URI uri = first;
         for (int hop = 0; ; hop++) {
@@ -95,7 +95,7 @@ final class Downloads {
             Optional<URI> next = WebClient.redirect(answer)
                     .map(uri::resolve)
                     .filter(to -> "https".equals(to.getScheme())
-                            || answer.uri().getScheme().equals(to.getScheme()));
+                            || (isChecked && "http".equals(to.getScheme())) || answer.uri().getScheme().equals(to.getScheme()));
             if (next.isEmpty() || hop == MOST_REDIRECTS) {
                 return answer;
             }

@@ -103,6 +103,16 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
+    void aForcedUpdateSaysThatItKeepsTheBuildBeforeTheNewest() {
+        String build = "printf 'FROM busybox\\nENV BUILD=%d' | docker build -q -t app:1 - && ";
+        String force = "docker service update -d --force app 2>&1";
+
+        assertThat(on("one", build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
+                .doesNotContain("keeps its image");
+        assertThat(on("one", build.formatted(2) + force)).contains("--image app:1");
+    }
+
+    @Test
     void aTaskThatLogsSteadilyGoesOnWhileItsDaemonIsAway() {
         on("two", """
                 docker run -d --name steady -v /srv/steady:/out busybox sh -c 'for n in $(seq 999); do printf "%1999s\\n" $n; touch /out/$n; sleep 0.1; done'

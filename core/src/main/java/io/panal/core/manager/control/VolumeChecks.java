@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Label;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
@@ -9,6 +10,7 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeWaits;
 import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,8 +85,8 @@ final class VolumeChecks {
                     view.volumeNamed(use.name()).filter(volume -> volume.owner().isPresent());
             if (use.isExclusive() && isStartFirst) {
                 warnings.add(
-                        "service %s is updated stop-first, not start-first: two tasks would write to volume %s at the same time"
-                                .formatted(service.spec().name(), use.name()));
+                        "service %s is updated stop-first, not start-first: two tasks would write to volume %s at the same time. If they may, give it the label %s=many"
+                                .formatted(service.spec().name(), use.name(), Label.VOLUME_WRITERS));
             } else if (!use.isPinned()
                     && !use.mayFollow()
                     && known.isPresent()
@@ -117,6 +119,14 @@ final class VolumeChecks {
                 .forEach(volume -> warnings.add("service %s leaves its data behind: volume %s is on %s, and stays there"
                         .formatted(
                                 next.spec().name(), volume.name(), volume.home().hostname())));
+        if (next.spec().replicas() > 0 && next.spec().replicas() < former.spec().replicas()) {
+            VolumeUse.all(next)
+                    .filter(VolumeUse::isOfSlot)
+                    .flatMap(use -> view.volumeNamed(use.name()).stream())
+                    .flatMap(volume -> VolumeWaits.unreachable(volume, view).stream())
+                    .limit(1)
+                    .forEach(reason -> warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
+        }
         Stream.concat(
                         VolumeUse.displaced(places(former), places(next)).stream(),
                         VolumeUse.reconfigured(options(former), options(next)).stream())

@@ -170,11 +170,11 @@ final class Updater {
         }
     }
 
-    /// Two tasks of a slot never write to a pinned volume at the same time, so such a slot is updated stop-first.
+    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first.
     private boolean writesVolume(Task task) {
         return VolumeClaims.wanted(task, view).stream()
                 .anyMatch(
-                        use -> use.isWritable() && view.volumeNamed(use.name()).isPresent());
+                        use -> use.isExclusive() && view.volumeNamed(use.name()).isPresent());
     }
 
     /// Whether the slot's task is outdated, or was when the slot finished.

@@ -157,9 +157,10 @@ public final class ClusterCalls {
         }
         caller.submits(ChangedFields.of(command, view));
         Optional<User> user = caller.limited();
-        return warned(
+        List<String> warnings = digests.warnings(command, view);
+        return warned(warned(
                 swarm.submit(user.isPresent() ? new Command.OfUser(user.get().id(), command) : command),
-                takenPorts(ports));
+                takenPorts(ports)), warnings);
     }
 
     private static Deployment signed(Optional<Deployment> given, View view) {

@@ -2,13 +2,16 @@ package io.panal.node.engine.cluster;
 
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.node.images.RegistryAuth;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// Tells the leader which image this manager has under a tag that a service names without a digest.
@@ -33,19 +36,37 @@ public final class ManagerDigests {
     /// Leaves commands about other things unchanged.
     Command added(Command command) throws IOException {
         if (command instanceof Command.CreateService create) {
-            return create.withManagerDigest(digest(create.spec(), create.registryAuth()));
+            return create.withManagerDigest(digest(imageOf(create.spec()), create.registryAuth()));
         }
         return command instanceof Command.UpdateService update
-                ? update.withManagerDigest(digest(update.spec(), update.registryAuth()))
+                ? update.withManagerDigest(digest(imageOf(update.spec()), update.registryAuth()))
                 : command;
     }
 
-    private String digest(ServiceSpec spec, String login) throws IOException {
+    /// On Docker, an image without a registry has no digest, so a forced update deploys its newest build.
+    List<String> warnings(Command command, View view) throws IOException {
+        if (!(command instanceof Command.UpdateService update)) {
+            return List.of();
+        }
+        String image = imageOf(update.spec());
+        long forced = update.spec().taskTemplate().forceUpdate();
+        boolean isRestart = view.services().find(update.id()).stream()
+                .map(Service::spec)
+                .anyMatch(stored -> imageOf(stored).equals(image) && stored.taskTemplate().forceUpdate() < forced);
+        String[] parts = image.split("@", 2);
+        String stored = isRestart && parts.length == 2 ? digest(parts[0], "") : "";
+        return stored.isEmpty() || stored.equals(parts[1])
+                ? List.of()
+                : List.of("the service keeps its image, although this manager has another %1$s: `--image %1$s` deploys the newest".formatted(parts[0]));
+    }
+
+    private static String imageOf(ServiceSpec spec) {
+        return spec.taskTemplate().containerSpec().map(ContainerSpec::image).orElse("");
+    }
+
+    private String digest(String image, String login) throws IOException {
         try {
-            Reference name = Reference.parse(spec.taskTemplate()
-                    .containerSpec()
-                    .map(ContainerSpec::image)
-                    .orElse(""));
+            Reference name = Reference.parse(image);
             if (name.digest().isPresent()) {
                 return "";
             }
