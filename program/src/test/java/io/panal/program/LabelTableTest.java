@@ -47,7 +47,7 @@ class LabelTableTest {
             new Way(LabelPlace.OTHER, "services: {a: {%s, labels: [LABEL]}}".formatted(SERVICE)),
             new Way(
                     LabelPlace.VOLUME,
-                    "services: {a: {%s, volumes: ['v:/v']}}\nvolumes: {v: {labels: [LABEL]}}".formatted(SERVICE)),
+                    "services: {a: {%s, volumes: ['rows:/v']}}\nvolumes: {rows: {labels: [LABEL]}}".formatted(SERVICE)),
             new Way(
                     LabelPlace.OTHER,
                     "services: {a: {%s, networks: [net]}}\nnetworks: {net: {labels: [LABEL]}}".formatted(SERVICE)),

@@ -209,13 +209,13 @@ class PinnedVolumesTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            1 | io.panal.volume.mov=drain                             | it is unknown
+            1 | io.panal.volume.mov=drain                             | did you mean io.panal.volume.move?
             1 | io.panal.volume.move=always                           | write never or drain
-            1 | io.panal.backup.schedule=@daily                       | name the repository's secret too
+            1 | io.panal.backup.schedule=@daily                       | it needs the label io.panal.backup.to
             1 | io.panal.backup.schedule=often,io.panal.backup.to=s3  | is not a schedule
             1 | io.panal.backup.to=s3                                 | secret s3, the repository for backups, does not exist
-            1 | io.panal.backup.by=dump                               | need each other
-            1 | io.panal.backup.keep=last=0                           | write numbers above 0
+            1 | io.panal.backup.by=dump                               | needs a command
+            1 | io.panal.backup.keep=last=0                           | write a number above 0
             2 | io.panal.backup.schedule=@daily,io.panal.backup.to=s3 | only a pinned volume is backed up
             """)
     void aPromiseThatCannotBeKeptIsRefused(int replicas, String labels, String why) {

@@ -157,9 +157,9 @@ class StackVolumesTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `` | io.panal.volume.move: always  | compose.yaml:2:27: volumes.data.labels.io.panal.volume.move: write never or drain
-            `` | io.panal.backup.too: b        | compose.yaml:2:27: volumes.data.labels.io.panal.backup.too: it is unknown
+            `` | io.panal.backup.too: b        | compose.yaml:2:27: volumes.data.labels.io.panal.backup.too: it is not known
             `` | io.panal.backup.to: b         | compose.yaml:2:27: external secret b does not exist
-            , deploy: {replicas: 2} | io.panal.backup.to: b, io.panal.backup.schedule: '@daily' | compose.yaml:1:12: services.db: the volume at /data: only a pinned
+            , deploy: {replicas: 2} | io.panal.backup.to: b, io.panal.backup.schedule: '@daily' | compose.yaml:1:12: services.db: volume shop_data: label io.panal.backup.schedule: only a pinned
             """)
     void anInvalidLabelIsRefusedWithItsLine(String service, String label, String error) throws IOException {
         assertThat(stack("deploy", DB.formatted(service, "labels: {%s}".formatted(label)), 1))

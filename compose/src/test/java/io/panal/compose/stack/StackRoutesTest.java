@@ -16,7 +16,7 @@ class StackRoutesTest {
             x-ports: ['a.test:80/http']                                     | is not supported: write NAME:PORT/https
             x-ports: ['a b.test:80/https']                                  | is no host name
             x-ports: ['b.test:80/https']                                    | service a already has the route b.test
-            labels: [io.panal.https=a.test:80]                              | under deploy.labels, not of its containers
+            labels: [io.panal.https=a.test:80]                              | it has no effect here: give it to a service
             deploy: {labels: [io.panal.https=a.test]}                       | is no route
             deploy: {labels: [io.panal.https: a.test:80]}                   | write `- NAME=VALUE`
             deploy: {labels: {io.panal.https: *.a.test:80}}                 | begins with `*` needs quotes

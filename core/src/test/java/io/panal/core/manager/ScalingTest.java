@@ -95,7 +95,7 @@ class ScalingTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             min=3 max=2 cpu=1 | "" | "" | below min
             min=1 max=5 | "" | "" | needs a measure
-            cpu=1 | "" | "" | max: it is missing
+            cpu=1 | "" | "" | it needs the label io.panal.scale.max
             max=2 cpu=70% | "" | "" | such as 0.7
             max=2 cpu=0 | "" | "" | such as 0.7
             max=2 cpu=1 requests=1 | "" | "" | one measure

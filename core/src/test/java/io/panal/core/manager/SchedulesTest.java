@@ -171,7 +171,7 @@ class SchedulesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"cron":"61 * * * *"} | {"GlobalJob": {}}  | "61" is not a valid minute
             {"cron":"@daily"}     | {"Replicated": {}} | only jobs can have a schedule
-            @daily                | {"GlobalJob": {}}  | label io.panal.schedule cannot be read
+            @daily                | {"GlobalJob": {}}  | label io.panal.schedule: write a JSON object
             """)
     void aScheduleThatCannotBeKeptIsRefused(String schedule, String mode, String why) {
         Answer answer = cluster.tryCreate(job("done:1", schedule, mode, 0));
