@@ -52,6 +52,8 @@ class FormerReleaseTest {
         assertThat(lost).isNotEmpty();
 
         lost.removeAll(StoredForms.all());
+        // It only said which worker may read the snapshots of release 0.1.0.
+        lost.removeIf(field -> field.contains("<Volume>.Backups.Disclosure"));
 
         assertThat(lost).as("written by %s, and no longer read", release).isEmpty();
     }

@@ -164,16 +164,13 @@ public record Volume(
 
     /// @param current a backup, or the check of one
     /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
-    /// @param disclosure empty from release 0.1.0, which also drops it; read [Volume#isDisclosed]
     public record Backups(
             Optional<Run> current,
             Optional<Outcome> last,
             Optional<Outcome> lastGood,
             Optional<Instant> settledUntil,
-            Optional<Checks> checks,
-            Optional<Disclosure> disclosure) {
+            Optional<Checks> checks) {
         static final Backups NONE = new Backups(
-                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -181,7 +178,7 @@ public record Volume(
                 Optional.empty());
 
         public Backups running(Run run) {
-            return new Backups(Optional.of(run), last, lastGood, settledUntil, checks, disclosure);
+            return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
         }
 
         /// The end of the current run.
@@ -193,8 +190,7 @@ public record Volume(
                             Optional.of(outcome),
                             outcome.isGood() ? Optional.of(outcome) : lastGood,
                             settledUntil,
-                            checks,
-                            disclosure);
+                            checks);
         }
 
         public Backups checked(Outcome outcome) {
@@ -202,11 +198,11 @@ public record Volume(
                     Optional.of(outcome),
                     outcome.isGood() ? Optional.of(outcome) : checks.flatMap(Checks::lastGood),
                     checks.flatMap(Checks::settledUntil));
-            return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next), disclosure);
+            return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
         }
 
         public Backups settled(Optional<Instant> until) {
-            return new Backups(current, last, lastGood, until, checks, disclosure);
+            return new Backups(current, last, lastGood, until, checks);
         }
 
         public Backups checksSettled(Optional<Instant> until) {
@@ -218,21 +214,8 @@ public record Volume(
                             lastGood,
                             settledUntil,
                             Optional.of(
-                                    new Checks(checks.flatMap(Checks::last), checks.flatMap(Checks::lastGood), until)),
-                            disclosure);
+                                    new Checks(checks.flatMap(Checks::last), checks.flatMap(Checks::lastGood), until)));
         }
-
-        Backups withDisclosure(Disclosure next) {
-            return new Backups(current, last, lastGood, settledUntil, checks, Optional.of(next));
-        }
-    }
-
-    /// Release 0.1.0 gave the whole secret to the node that made a backup, and only that opens its snapshots.
-    ///
-    /// @param node empty if that release has not saved the volume
-    /// @param at the end of its last good backup
-    public record Disclosure(Optional<Id<Node>> node, Instant at) {
-        static final Disclosure NONE = new Disclosure(Optional.empty(), Instant.EPOCH);
     }
 
     /// How `panal volume verify` has ended; as in [Backups].
@@ -312,37 +295,7 @@ public record Volume(
     }
 
     private Volume at(Home next, long sizeBytes) {
-        return new Volume(
-                id,
-                meta,
-                name,
-                labels,
-                next,
-                new Condition(State.EXPECTED, sizeBytes, ""),
-                transfers,
-                backups.withDisclosure(disclosure()));
-    }
-
-    /// The owner reports the end of a backup or of its check.
-    public Volume runEnded(Outcome outcome) {
-        return withBackups(backups.withDisclosure(disclosure()).ended(outcome));
-    }
-
-    /// Whether release 0.1.0 may have given this secret to the node, for a backup of this volume. A secret that was
-    /// made later, to shut that node out, is never disclosed.
-    public boolean isDisclosed(Secret secret, Id<Node> node) {
-        return disclosure().node().equals(Optional.of(node))
-                && !secret.meta().createdAt().isAfter(disclosure().at());
-    }
-
-    /// Until it is stored, the owner and a last good backup without a size tell it. So it is stored before either
-    /// changes.
-    private Disclosure disclosure() {
-        return backups.disclosure()
-                .or(() -> backups.lastGood()
-                        .filter(last -> last.size().isEmpty())
-                        .map(last -> new Disclosure(owner(), last.at())))
-                .orElse(Disclosure.NONE);
+        return withHome(next).withCondition(new Condition(State.EXPECTED, sizeBytes, ""));
     }
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.

@@ -79,8 +79,8 @@ public final class Repositories {
         return cluster.spec().labels().getOrDefault(AUTHOR, cluster.id().value());
     }
 
-    /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. Release 0.1.0 named no
-    /// author.
+    /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. One without an author
+    /// counts too, because `restic copy` adds none.
     public static boolean isAncestor(String author, String own) {
         return author.isEmpty() || (own + ".").startsWith(author + ".");
     }

@@ -17,8 +17,6 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
     static final String AUTHOR = "swarm=";
     static final String MOMENT = "run=";
     static final String COMPANION = "with=";
-    /// Not in the repository: a list gives it to those of the file's own repository, which release 0.1.0 has used.
-    static final String FORMER = "former=";
 
     public Backup {
         Objects.requireNonNull(id, "a snapshot needs an id");
@@ -42,7 +40,7 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return tag(BYTES).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
     }
 
-    /// See [io.panal.core.volume.Repositories#author]; empty for a volume's snapshot of release 0.1.0.
+    /// See [io.panal.core.volume.Repositories#author]; empty if the snapshot names none.
     public String author() {
         return tag(AUTHOR).orElse("");
     }
@@ -54,16 +52,6 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
 
     public boolean isOfSameMoment(Backup other) {
         return tag(MOMENT).isPresent() && tag(MOMENT).equals(other.tag(MOMENT));
-    }
-
-    /// Whether only the password of the user's file opens it.
-    public boolean isFormer() {
-        return tag(FORMER).isPresent();
-    }
-
-    Backup asFormer() {
-        return new Backup(
-                id, time, host, Stream.concat(tags.stream(), Stream.of(FORMER)).toList());
     }
 
     Optional<String> tag(String prefix) {

@@ -125,11 +125,6 @@ public final class Repository {
         return new Repository(origin, other);
     }
 
-    /// The variables with which `restic copy` reads this repository.
-    Map<String, String> asSource() {
-        return Map.of("RESTIC_FROM_REPOSITORY", value(LOCATION), "RESTIC_FROM_PASSWORD", value(PASSWORD));
-    }
-
     /// Whether a node that has a derived password could find this one by trying.
     public boolean hasWeakPassword() {
         return value(PASSWORD).length() < 20;

@@ -12,8 +12,7 @@ import java.util.Optional;
 /// A series has numbers because restic cannot list a directory of repositories.
 ///
 /// @param first a derived one
-/// @param former the file's own, which release 0.1.0 has written to; only managers may have it
-public record RepositorySeries(Repository first, Optional<Repository> former, Restic.Setup setup) {
+public record RepositorySeries(Repository first, Restic.Setup setup) {
     /// A user may have deleted the repositories of earlier drills.
     private static final int GAP_MAX = 3;
 
@@ -22,10 +21,6 @@ public record RepositorySeries(Repository first, Optional<Repository> former, Re
 
     /// A snapshot and where it is.
     record Found(Repository repository, Backup backup) {}
-
-    public RepositorySeries(Repository first, Restic.Setup setup) {
-        this(first, Optional.empty(), setup);
-    }
 
     /// The snapshots with a tag, oldest first.
     ///
@@ -44,10 +39,8 @@ public record RepositorySeries(Repository first, Optional<Repository> former, Re
             gap = own.isEmpty() ? gap + 1 : 0;
             exists |= own.isPresent();
         }
-        Optional<List<Backup>> earlier = former.isEmpty() ? Optional.empty() : listed(former.get(), tag);
-        earlier.orElse(List.of()).forEach(backup -> all.add(new Found(former.orElseThrow(), backup.asFormer())));
-        if (!exists && earlier.isEmpty()) {
-            throw new IOException(first + " " + Trouble.MISSING.sentence());
+        if (!exists) {
+            throw new IOException(first + " " + ResticFailure.MISSING.sentence());
         }
         all.sort(Comparator.comparing(found -> found.backup().time()));
         return all;
@@ -94,18 +87,5 @@ public record RepositorySeries(Repository first, Optional<Repository> former, Re
             restic.create();
         }
         return new Restic(free.orElseThrow(), setup);
-    }
-
-    /// Copies a snapshot of the former repository into this swarm's, so that a worker can read it.
-    public Backup adopt(String tag, String snapshot, String author) throws IOException, InterruptedException {
-        Found original = find(tag, snapshot);
-        try (Restic restic = open(tag, author)) {
-            restic.copy(original.repository(), original.backup());
-            return restic.list(tag).stream()
-                    .filter(copy -> copy.time().equals(original.backup().time()))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("restic has not copied snapshot "
-                            + original.backup().brief()));
-        }
     }
 }

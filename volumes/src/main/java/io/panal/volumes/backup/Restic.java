@@ -72,11 +72,11 @@ public final class Restic implements Closeable {
 
     private final class Failure extends IOException {
         private static final long serialVersionUID = 1L;
-        private final Trouble trouble;
+        private final ResticFailure kind;
 
-        Failure(Trouble trouble, String said) {
-            super("%s %s%s".formatted(repository, trouble.sentence(), quoted(said)));
-            this.trouble = trouble;
+        Failure(ResticFailure kind, String said) {
+            super("%s %s%s".formatted(repository, kind.sentence(), quoted(said)));
+            this.kind = kind;
         }
     }
 
@@ -93,9 +93,9 @@ public final class Restic implements Closeable {
     }
 
     private String quoted(String said) {
-        Trouble trouble = Trouble.of(said);
+        ResticFailure kind = ResticFailure.of(said);
         return said.lines()
-                .filter(line -> Trouble.of(line) == trouble)
+                .filter(line -> ResticFailure.of(line) == kind)
                 .findFirst()
                 .map(line -> " (restic: %s)".formatted(repository.withoutSecrets(line.strip())))
                 .orElse("");
@@ -110,7 +110,7 @@ public final class Restic implements Closeable {
                 return;
             } catch (Failure failure) {
                 // Another repository's restic may just have created the bucket.
-                if (attempt == 2 || failure.trouble != Trouble.OTHER) {
+                if (attempt == 2 || failure.kind != ResticFailure.OTHER) {
                     throw failure;
                 }
             }
@@ -122,24 +122,11 @@ public final class Restic implements Closeable {
         try {
             return Optional.of(list(tag));
         } catch (Failure failure) {
-            if (failure.trouble != Trouble.MISSING) {
+            if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
             return Optional.empty();
         }
-    }
-
-    /// Copies a snapshot from a repository with the same login.
-    void copy(Repository from, Backup backup) throws IOException, InterruptedException {
-        Map<String, String> environment = new TreeMap<>(repository.environment());
-        environment.putAll(from.asSource());
-        String _ = unlocked(() -> {
-            try (var restic = new ResticProcess(
-                    command(List.of("copy", "--no-lock", backup.id())), environment, own, ANSWER_BYTES)) {
-                watch(restic);
-                return result(restic);
-            }
-        });
     }
 
     /// Deletes snapshots, and then their data.
@@ -156,7 +143,7 @@ public final class Restic implements Closeable {
             awaitAnswer();
             return true;
         } catch (Failure failure) {
-            if (failure.trouble != Trouble.MISSING) {
+            if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
             return false;
@@ -170,7 +157,7 @@ public final class Restic implements Closeable {
                 String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
                 return;
             } catch (Failure failure) {
-                if (failure.trouble != Trouble.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
+                if (failure.kind != ResticFailure.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
                     throw failure;
                 }
                 Thread.sleep(AGAIN);
@@ -330,7 +317,7 @@ public final class Restic implements Closeable {
             try {
                 return attempt.make();
             } catch (Failure failure) {
-                if (failure.trouble != Trouble.LOCKED || failures == 3) {
+                if (failure.kind != ResticFailure.LOCKED || failures == 3) {
                     throw failure;
                 }
             }
@@ -344,7 +331,7 @@ public final class Restic implements Closeable {
             while (!restic.await(LOOK)) {
                 refuseLasting(restic);
                 if (deadline.isOver()) {
-                    throw new Failure(Trouble.SILENT, restic.errors());
+                    throw new Failure(ResticFailure.SILENT, restic.errors());
                 }
             }
             return result(restic);
@@ -371,7 +358,7 @@ public final class Restic implements Closeable {
             refuseLasting(restic);
             written.accept(restic.writtenBytes());
             if (stuck.isOver()) {
-                throw new Failure(Trouble.SILENT, restic.errors());
+                throw new Failure(ResticFailure.SILENT, restic.errors());
             }
             if (idle.isOver()) {
                 awaitAnswer();
@@ -382,8 +369,8 @@ public final class Restic implements Closeable {
 
     private void refuseLasting(ResticProcess restic) throws Failure {
         String said = restic.errors();
-        if (Trouble.of(said).isLasting()) {
-            throw new Failure(Trouble.of(said), said);
+        if (ResticFailure.of(said).isLasting()) {
+            throw new Failure(ResticFailure.of(said), said);
         }
     }
 
@@ -405,7 +392,7 @@ public final class Restic implements Closeable {
             String said = Optional.of(sshErrors() + restic.errors())
                     .filter(text -> !text.isEmpty())
                     .orElse("ended with status " + restic.status());
-            throw new Failure(Trouble.of(said), said);
+            throw new Failure(ResticFailure.of(said), said);
         }
     }
 

@@ -45,7 +45,7 @@ public final class SwarmBackups {
 
     /// @param file the user's
     public SwarmBackups(Repository file, Restic.Setup setup) throws IOException {
-        series = new RepositorySeries(file.derived(Repositories.STATE), Optional.of(file), setup);
+        series = new RepositorySeries(file.derived(Repositories.STATE), setup);
     }
 
     /// @param keep the rules of retention, for this swarm's snapshots
@@ -89,13 +89,10 @@ public final class SwarmBackups {
         return series.list(TAG);
     }
 
-    /// Workers could write to the repository of release 0.1.0, so its snapshots count only if there are no others.
-    ///
     /// @param wanted an id; empty for the newest
     public Backup find(String wanted) throws IOException, InterruptedException {
         List<Backup> all = list();
-        List<Backup> apart = all.stream().filter(backup -> !backup.isFormer()).toList();
-        return (wanted.isEmpty() ? Backup.newest(apart.isEmpty() ? all : apart) : Backup.among(all, wanted))
+        return (wanted.isEmpty() ? Backup.newest(all) : Backup.among(all, wanted))
                 .orElseThrow(() -> new IOException(
                         all.isEmpty()
                                 ? "the repository has no backup of a swarm: check RESTIC_REPOSITORY"

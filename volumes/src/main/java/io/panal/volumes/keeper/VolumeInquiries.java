@@ -35,19 +35,10 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
 
     /// @param secret its name, for messages
     /// @param repository the volume's own, in base 64
-    /// @param former the secret's content, if the node may know it; else empty
-    /// @param adoption empty for the list; else a snapshot to copy from the former repository
-    public record Snapshots(
-            String volume, String secret, String repository, String former, String adoption, String author)
-            implements Question {
+    public record Snapshots(String volume, String secret, String repository) implements Question {
         public List<Backup> read(Restic.Setup setup) throws IOException, InterruptedException {
-            String origin = "secret " + secret;
-            var series = new RepositorySeries(
-                    Repository.decoded(origin, repository),
-                    former.isEmpty() ? Optional.empty() : Optional.of(Repository.decoded(origin, former)),
-                    setup);
-            String tag = VolumeBackups.tag(volume);
-            return adoption.isEmpty() ? series.list(tag) : List.of(series.adopt(tag, adoption, author));
+            return new RepositorySeries(Repository.decoded("secret " + secret, repository), setup)
+                    .list(VolumeBackups.tag(volume));
         }
     }
 

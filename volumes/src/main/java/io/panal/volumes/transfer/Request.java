@@ -23,7 +23,6 @@ enum Request {
     /// Name those that have not changed since, and leave out the ones that I then name.
     SKIP(10);
 
-    /// A target also understands a source of version 1, which is release 0.1.0.
     static final int VERSION = 2;
 
     private final int code;

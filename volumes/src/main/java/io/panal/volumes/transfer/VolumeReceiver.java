@@ -105,7 +105,7 @@ public final class VolumeReceiver {
     }
 
     private void greet() throws IOException {
-        if (!List.of(1, Request.VERSION).contains(wire.in.readInt())) {
+        if (wire.in.readInt() != Request.VERSION) {
             throw new CopyRefusedException("the two nodes copy volumes in different ways: upgrade Panal on the older");
         }
         if (!wire.in.readUTF().equals(pass.name())) {
@@ -113,7 +113,7 @@ public final class VolumeReceiver {
         }
         Rsync.require("target");
         Files.createDirectories(notes);
-        // A source of version 1 would otherwise send snapshots of btrfs.
+        // The source waits for this byte, and ignores its value.
         wire.out.writeBoolean(false);
         wire.out.flush();
     }

@@ -131,15 +131,6 @@ public final class BackupRuns {
             return Optional.of(
                     "volume %1$s has no backup yet: run `panal volume backup %1$s`".formatted(volume.name()));
         }
-        boolean isOld = volume.owner()
-                .flatMap(view.nodes()::find)
-                .flatMap(Node::description)
-                .filter(said -> Release.isOlder(said.engine().engineVersion(), "0.2.0"))
-                .isPresent();
-        if (isOld) {
-            return Optional.of("%s cannot check backups: upgrade it"
-                    .formatted(volume.home().hostname()));
-        }
         return VolumeClaims.users(volume.name(), view).isEmpty()
                 ? Optional.of("no service mounts volume %s, so nothing can read its backup: deploy the service first"
                         .formatted(volume.name()))

@@ -123,7 +123,7 @@ public final class VolumeNews {
                         .current()
                         .filter(run -> run.id().equals(outcome.id()))
                         .isPresent()
-                ? volume.runEnded(outcome)
+                ? volume.withBackups(volume.backups().ended(outcome))
                 : volume;
     }
 }

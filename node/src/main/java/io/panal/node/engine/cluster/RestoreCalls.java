@@ -91,7 +91,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                         repository.reader().map(Node::id),
                         repository.asked(),
                         source,
-                        repository.readable(source, choice.backup()),
+                        choice.backup().id(),
                         companions,
                         isAlone));
         ObjectNode answer = JsonBodies.object().put("ID", id);

@@ -57,32 +57,13 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     }
 
     /// Oldest first.
-    List<Backup> list(String volume) throws IOException, InterruptedException {
-        return ask(volume, "");
-    }
-
-    /// The id under which a worker can read a snapshot.
-    String readable(String volume, Backup backup) throws IOException, InterruptedException {
-        return backup.isFormer() ? ask(volume, backup.id()).getFirst().id() : backup.id();
-    }
-
-    private List<Backup> ask(String name, String adoption) throws IOException, InterruptedException {
+    List<Backup> list(String name) throws IOException, InterruptedException {
         Secret secret = secret(name);
         Optional<Volume> volume = view.volumeNamed(name);
         boolean isDirectory = Repository.of(secret).isDirectory();
         Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
                 .filter(own -> isDirectory && !own.isDown());
-        boolean knowsSecret = node.map(own -> own.isManager()
-                        || volume.filter(known -> known.isDisclosed(secret, own.id()))
-                                .isPresent())
-                .orElse(true);
-        var question = new VolumeInquiries.Snapshots(
-                name,
-                secret.spec().name(),
-                Repositories.ofVolume(secret, name),
-                knowsSecret ? secret.spec().data() : "",
-                adoption,
-                author());
+        var question = new VolumeInquiries.Snapshots(name, secret.spec().name(), Repositories.ofVolume(secret, name));
         if (node.isEmpty()) {
             return question.read(setup);
         }
@@ -137,7 +118,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                 Optional.empty());
     }
 
-    /// The readable snapshots that were made at the same moment as one of a volume, by the names of their volumes.
+    /// The snapshots that were made at the same moment as one of a volume, by the names of their volumes.
     Map<String, String> companions(String name, Backup backup) throws IOException, InterruptedException {
         Set<String> others = new TreeSet<>(backup.companions());
         if (!backup.method().equals("dump")) {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /// Why restic fails. Version 0.14 ends with status 1 for everything, so only its words tell; the first match counts.
-enum Trouble {
+enum ResticFailure {
     WRONG_PASSWORD("wrong password or no key found", "does not accept the password: correct RESTIC_PASSWORD"),
     TWO_KEYS(
             "config or key \\w+ is damaged",
@@ -32,14 +32,14 @@ enum Trouble {
     private final Pattern words;
     private final String sentence;
 
-    Trouble(String words, String sentence) {
+    ResticFailure(String words, String sentence) {
         this.words = Pattern.compile(words);
         this.sentence = sentence;
     }
 
-    static Trouble of(String said) {
+    static ResticFailure of(String said) {
         return Arrays.stream(values())
-                .filter(trouble -> trouble.words.matcher(said).find())
+                .filter(kind -> kind.words.matcher(said).find())
                 .findFirst()
                 .orElseThrow();
     }
