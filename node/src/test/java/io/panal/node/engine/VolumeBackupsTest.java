@@ -170,18 +170,12 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     @Test
-    void retentionCountsTheSnapshotsOfOneVolumeAndPassesTheLockOfAKilledRestic() throws Exception {
+    void retentionCountsTheSnapshotsOfOneVolume() throws Exception {
         Path empty = Files.createDirectories(host.directory.resolve("volumes/empty/_data"));
         Path other = Files.createDirectories(host.directory.resolve("volumes/other/_data"));
         Files.writeString(empty.resolve("row"), "1");
         backUp(other, settings("by", "live"));
         backUp(empty, settings("by", "live"));
-        shell(host.directory, """
-                mkfifo never; exec 3<>never
-                RESTIC_PASSWORD='the right one' %s -r repository --no-cache backup --stdin <&3 &
-                until ls repository/locks | grep -qv tmp; do sleep 0.05; done
-                kill -9 $!; wait $! || rm never""".formatted(RESTIC));
-
         var saved = backUp(empty, settings("by", "live", "keep", "last=1"));
 
         assertThat(saved.notice()).isEmpty();

@@ -41,6 +41,8 @@ public final class Restic implements Closeable {
     private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
+    private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
+    private static final String RENAME_HOST = "echo $0 >/proc/sys/kernel/hostname && exec \"$@\"";
     private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
     private final Repository repository;
@@ -51,7 +53,7 @@ public final class Restic implements Closeable {
     /// @param program restic's name or path
     /// @param secrets a directory in memory, for files with keys
     /// @param silence how long a repository may fail to answer
-    /// @param locked how long to wait for the lock of another restic, before it counts as that of a dead node
+    /// @param locked how long to wait for the lock of another restic
     public record Setup(String program, Path secrets, Duration silence, Duration locked) {
         /// @param run the daemon's directory in memory
         public static Setup standard(Path run) {
@@ -228,8 +230,9 @@ public final class Restic implements Closeable {
         });
     }
 
-    private static List<String> saving(List<String> tags, String... more) {
+    private static List<String> saving(List<String> tags, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
+        words.add("--host=" + kernelValue("hostname"));
         words.addAll(List.of(more));
         return words;
     }
@@ -310,20 +313,42 @@ public final class Restic implements Closeable {
         String make() throws IOException, InterruptedException;
     }
 
-    /// Repeats what a lock prevents. A swarm orders one piece of work on a repository at a time, so a lock that stays
-    /// is that of a node which has died. `restic unlock` alone would keep that for 30 minutes.
+    /// Repeats what a lock prevents.
     private String unlocked(Attempt attempt) throws IOException, InterruptedException {
         for (int failures = 0; ; failures++) {
             try {
                 return attempt.make();
             } catch (Failure failure) {
-                if (failure.kind != ResticFailure.LOCKED || failures == 3) {
+                if (failure.kind != ResticFailure.LOCKED || failures == 2) {
                     throw failure;
                 }
             }
             Thread.sleep(failures == 1 ? setup.locked() : Duration.ZERO);
-            String _ = runWatched(failures < 2 ? List.of("unlock") : List.of("unlock", "--remove-all"));
+            removeEndedLocks();
         }
+    }
+
+    /// `restic unlock` removes a lock of its [#lockHost] whose process is gone, and any lock that nobody has renewed
+    /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's; only one swarm writes
+    /// to a repository.
+    private void removeEndedLocks() throws IOException, InterruptedException {
+        for (String id : runWatched(List.of("list", "locks", "--no-lock")).lines().toList()) {
+            if (!PANALS_LOCK.matcher(runWatched(List.of("cat", "lock", "--no-lock", id))).find()) {
+                return;
+            }
+        }
+        String _ = runWatched(List.of("unlock"));
+    }
+
+    /// The host name that restic sees. It stands for this table of processes, which a real host name does not:
+    /// `findings/restic-unlock-removes-a-living-lock.sh`.
+    private static String lockHost() throws IOException {
+        return "panal-%s-%s"
+                .formatted(kernelValue("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
+    }
+
+    private static String kernelValue(String name) throws IOException {
+        return Files.readAllLines(Path.of("/proc/sys/kernel", name)).getFirst();
     }
 
     private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
@@ -413,8 +438,9 @@ public final class Restic implements Closeable {
         return new ResticProcess(command(words), repository.environment(), directory, mostBytes);
     }
 
-    private List<String> command(List<String> words) {
-        return Stream.of(List.of(setup.program(), "--no-cache", "--quiet"), options, words)
+    private List<String> command(List<String> words) throws IOException {
+        List<String> renaming = List.of("unshare", "--uts", "sh", "-c", RENAME_HOST, lockHost());
+        return Stream.of(renaming, List.of(setup.program(), "--no-cache", "--quiet"), options, words)
                 .flatMap(List::stream)
                 .toList();
     }
