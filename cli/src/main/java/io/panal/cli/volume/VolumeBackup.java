@@ -21,6 +21,7 @@ final class VolumeBackup {
             "[OPTIONS] VOLUME",
             "Back up a volume with restic, and delete the snapshots that io.panal.backup.keep does not keep",
             """
+            --accept-size   Take this backup's size as right, however small
             -q, --quiet   Only display the snapshot's ID
             --to string   Secret with the repository's settings (default: the label io.panal.backup.to)
             """,
@@ -49,7 +50,7 @@ final class VolumeBackup {
     static Subcommand command() {
         return new Subcommand.Leaf(
                 USAGE,
-                (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments.text("to")));
+                (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments));
     }
 
     static Subcommand verify() {
@@ -92,9 +93,9 @@ final class VolumeBackup {
                                         .formatted(word(), name)));
     }
 
-    private int backUp(String secret) throws CommandFailure, IOException {
+    private int backUp(Arguments arguments) throws CommandFailure, IOException {
         boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
-        run(RequestPath.of(VolumeCommands.PATH, name, "/backup").with("repository", secret));
+        run(RequestPath.of(VolumeCommands.PATH, name, "/backup").with("repository", arguments.text("to")).with("acceptSize", Boolean.toString(arguments.isOn("accept-size"))));
         if (isFirst) {
             session.err()
                     .println(
@@ -146,7 +147,7 @@ final class VolumeBackup {
         if (end.isTrue("IsNearlyEmpty")) {
             session.err()
                     .println(
-                            "Warning: the snapshot has next to no data. Check that the service keeps its data where the volume is mounted.");
+                            "Warning: the snapshot has next to no data. Check that the service keeps its data where the volume is mounted. If it has shrunk on purpose, repeat this with --accept-size.");
         }
         if (!end.text("Warning").isEmpty()) {
             session.err().println("Warning: " + end.text("Warning"));

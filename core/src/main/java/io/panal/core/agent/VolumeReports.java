@@ -87,10 +87,11 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
 
     /// A backup is made, or has passed its check.
     ///
-    /// @param sizeBytes of its files; empty from release 0.1.0
-    public record Saved(String run, String snapshot, Optional<Long> sizeBytes) implements News {
+    /// @param sizeBytes of its files; empty for a check
+    public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements News {
         public Saved {
             snapshot = cut(snapshot);
+warning = cut(warning);
         }
     }
 

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/panal/volumes`: the swarm's pinned volumes. Docker has no such requests.
 ///
-/// `POST NAME/move?node=`, `NAME/backup?repository=` and `NAME/verify?repository=&command=` answer
+/// `POST NAME/move?node=`, `NAME/backup?repository=&acceptSize=` and `NAME/verify?repository=&command=` answer
 /// with the `ID` of the work that has begun. The volume shows it as `Transfer` or `Backup`, and then as `LastTransfer`,
 /// `LastBackup` or `LastCheck`. Restores must ask a repository or nodes first, so the daemon has them.
 final class PinnedVolumeCalls {
@@ -134,16 +134,16 @@ final class PinnedVolumeCalls {
     }
 
     private static ObjectNode shown(Volume.Outcome outcome, String result) {
-        String[] words = outcome.result().split(" ", 2);
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", outcome.id())
                 .put("Error", outcome.error())
+.put("IsCancelled", outcome.ending() == Volume.Ending.CANCELLED)
                 .put(
                         "IsNearlyEmpty",
                         outcome.size().filter(Volume.Size::isNearlyNothing).isPresent())
-                .put(result, result.equals("Snapshot") ? "%.8s".formatted(words[0]) : words[0])
-                .put("Warning", words.length > 1 ? words[1] : "")
+                .put(result, result.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
+                .put("Warning", outcome.warning())
                 .set("At", Codec.JSON.tree(outcome.at()));
     }
 

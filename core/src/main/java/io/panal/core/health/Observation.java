@@ -22,4 +22,9 @@ public record Observation(View view, Id<Node> leader, Instant now, Duration ahea
         Duration age = Duration.between(stamp.minus(ahead), now);
         return age.compareTo(time) >= 0 || age.plusMinutes(2).isNegative();
     }
+
+    /// A backup or its check may be in the making for an hour after its scheduled time.
+    boolean isOverdue(Instant dueAt) {
+        return dueAt.plus(Duration.ofHours(1)).isBefore(now);
+    }
 }

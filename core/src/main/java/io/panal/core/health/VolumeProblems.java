@@ -1,9 +1,10 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.schedule.Cron;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWaits;
@@ -17,8 +18,6 @@ import java.util.stream.Stream;
 
 /// Pinned volumes that cannot be used, moved or backed up.
 final class VolumeProblems {
-    /// How long after its scheduled time a backup may still be in the making.
-    private static final Duration BACKUP_TIMEOUT = Duration.ofHours(1);
     /// A failed move has left the volume where it was, and its user may be content with that.
     private static final Duration REMEMBERED = Duration.ofDays(1);
 
@@ -42,7 +41,8 @@ final class VolumeProblems {
 
     private Stream<Problem> all() {
         var object = new Problem.Subject("volume", volume.id().value(), volume.name());
-        return Stream.of(place(), transfer(), backup(), shrunk(), check())
+        Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::flaw);
+        return Stream.of(place(), transfer(), backup(), flaw, check().or(this::overdueCheck))
                 .flatMap(Optional::stream)
                 .map(what -> Problem.of(object, what).following(owner.filter(NodeProblems::isMissed)));
     }
@@ -114,8 +114,7 @@ final class VolumeProblems {
         }
         return volume.transfers()
                 .last()
-                .filter(last -> !last.isGood()
-                        && !last.error().equals(Volume.Outcome.CANCELLED)
+                .filter(last -> last.isFailed()
                         && !seen.hasLasted(last.at(), REMEMBERED))
                 .map(last -> warning(
                         "transfer",
@@ -126,9 +125,7 @@ final class VolumeProblems {
 
     private Optional<Condition> backup() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
-        Optional<Instant> overdue = VolumeSettings.backupDueAt(volume)
-                .filter(due -> volume.backups().settledUntil().isPresent()
-                        && due.plus(BACKUP_TIMEOUT).isBefore(seen.now()));
+        Optional<Instant> overdue = volume.backups().settledUntil().flatMap(_ -> overdue(VolumeSettings.backupDueAt(volume), false));
         if (failed.isEmpty() && overdue.isEmpty()) {
             return Optional.empty();
         }
@@ -147,30 +144,52 @@ final class VolumeProblems {
                         warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)));
     }
 
-    private Optional<Condition> shrunk() {
+    /// A run that hangs has settled its scheduled time, so its start counts too.
+    private Optional<Instant> overdue(Optional<Instant> dueAt, boolean isCheck) {
+        Optional<Instant> startedAt = volume.backups()
+                .current()
+                .filter(run -> run.check().isPresent() == isCheck)
+                .map(run -> seen.dated(run.startedAt()));
+        return dueAt.filter(seen::isOverdue).or(() -> startedAt.filter(seen::isOverdue));
+    }
+
+    /// What keeps the older snapshots from being deleted.
+    private Optional<Condition> flaw(Volume.Outcome good) {
+        String backup = "the last backup of volume " + volume.name();
+        Optional<Volume.Size> small = good.size().filter(Volume.Size::isNearlyNothing);
+        if (small.isEmpty()) {
+            String cause = backup + " is saved, but " + good.warning();
+            return good.warning().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(warning("retention", good.at(), cause, "remove that cause, and make a new backup"));
+        }
+        String cause = "%s has %d bytes".formatted(backup, small.get().bytes());
+        String cure = "check that its service keeps its data where the volume is mounted";
+        if (small.get().formerBytes() > 0) {
+            cause += " instead of %d, so all older ones stay".formatted(small.get().formerBytes());
+            cure += "; `panal volume snapshots %1$s` lists them. If the size is right, run `panal volume backup --accept-size %1$s`".formatted(volume.name());
+        }
+        return Optional.of(warning("size", good.at(), cause, cure));
+    }
+
+    private Optional<Condition> overdueCheck() {
+        Optional<Cron> schedule = VolumeSettings.of(volume).extras().verification();
         return volume.backups()
-                .lastGood()
-                .flatMap(last -> last.size()
-                        .filter(Volume.Size::isNearlyNothing)
-                        .map(size -> warning(
-                                "size",
-                                last.at(),
-                                "the last backup of volume %s has %d bytes%s"
-                                        .formatted(
-                                                volume.name(),
-                                                size.bytes(),
-                                                size.formerBytes() == 0
-                                                        ? ""
-                                                        : ", and the one before had " + size.formerBytes()),
-                                "check that its service keeps its data where the volume is mounted; `panal volume snapshots %s` lists the older backups"
-                                        .formatted(volume.name()))));
+                .checks()
+                .flatMap(Volume.Checks::settledUntil)
+                .flatMap(until -> overdue(schedule.flatMap(cron -> cron.next(until)), true))
+                .map(due -> warning(
+                        "check",
+                        due,
+                        "the check of the backup of volume %s is overdue".formatted(volume.name()),
+                        "run `panal volume verify %s`".formatted(volume.name())));
     }
 
     private Optional<Condition> check() {
         return volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::last)
-                .filter(last -> !last.isGood() && !last.error().equals(Volume.Outcome.CANCELLED))
+                .filter(Volume.Outcome::isFailed)
                 .map(last -> warning(
                         "check",
                         last.at(),

@@ -129,36 +129,63 @@ public record Volume(
     /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
     public record Backup(Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone) {}
 
+    /// How a transfer or a backup has ended.
+    public enum Ending {
+        GOOD,
+        FAILED,
+        CANCELLED
+    }
+
     /// The end of a transfer or a backup.
     ///
     /// @param error empty if it succeeded
-    /// @param result the id of a transfer's target, or of a backup's snapshot, which a blank and a warning may
-    ///   follow
+    /// @param result the id of a transfer's target, or of a backup's snapshot
+    /// @param warning what has failed after a good backup; empty if nothing
     /// @param size of a backup's files
-    public record Outcome(String id, Instant at, String error, String result, Optional<Size> size) {
-        /// The error of what a user has cancelled.
-        public static final String CANCELLED = "it was cancelled";
+    public record Outcome(
+            String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
+        private static final String CANCELLATION = "it was cancelled";
 
-        public Outcome(String id, Instant at, String error, String result) {
-            this(id, at, error, result, Optional.empty());
+        /// Release 0.2.0 writes no ending, and puts the warning after the result.
+        public Outcome {
+            if (ending == null) {
+                Ending bad = error.equals(CANCELLATION) ? Ending.CANCELLED : Ending.FAILED;
+                ending = error.isEmpty() ? Ending.GOOD : bad;
+            }
+            int blank = result.indexOf(' ');
+            if (blank >= 0) {
+                warning = result.substring(blank + 1);
+                result = result.substring(0, blank);
+            }
         }
 
-        /// The first word of the result.
-        public String snapshot() {
-            return result.split(" ", 2)[0];
+        public Outcome(String id, Instant at, String error, String result) {
+            this(id, at, error.isEmpty() ? Ending.GOOD : Ending.FAILED, error, result, "", Optional.empty());
+        }
+
+        public static Outcome cancelled(String id, Instant at, String result) {
+            return new Outcome(id, at, Ending.CANCELLED, CANCELLATION, result, "", Optional.empty());
         }
 
         public boolean isGood() {
-            return error.isEmpty();
+            return ending == Ending.GOOD;
+        }
+
+        public boolean isFailed() {
+            return ending == Ending.FAILED;
         }
     }
 
-    /// @param formerBytes those of the good backup before it; 0 if there was none
+    /// @param formerBytes those of the last plausible backup before it; 0 if there was none
     /// @param isMeant whether it was saved for its own sake, and not only beside another volume
     /// @param isDump whether it is of a dump, which cannot be compared with files
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
         public boolean isNearlyNothing() {
-            return bytes == 0 ? isMeant || formerBytes > 0 : bytes < formerBytes / 100;
+            return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
+        }
+
+        public static boolean isShrunken(long bytes, long plausibleBytes) {
+            return bytes == 0 ? plausibleBytes > 0 : bytes < plausibleBytes / 100;
         }
     }
 
@@ -179,6 +206,17 @@ public record Volume(
 
         public Backups running(Run run) {
             return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
+        }
+
+        /// The size with which the current run's is compared; 0 if any size is right.
+        public long plausibleBytes(boolean isDump) {
+            if (current.filter(Run::acceptsSize).isPresent()) {
+                return 0;
+            }
+            return lastGood.flatMap(Outcome::size)
+                    .filter(size -> size.isDump() == isDump)
+                    .map(size -> size.isNearlyNothing() ? size.formerBytes() : size.bytes())
+                    .orElse(0L);
         }
 
         /// The end of the current run.
@@ -226,7 +264,8 @@ public record Volume(
     /// @param id the same for all volumes that are saved together
     /// @param repository the secret with the repository's address and password
     /// @param origin the volume for which it was asked, whose labels apply to companions without their own
-    public record Run(String id, Id<Secret> repository, Instant startedAt, String origin, Optional<Check> check) {}
+    /// @param acceptsSize whether the user has said that its size is right, however small
+    public record Run(String id, Id<Secret> repository, Instant startedAt, String origin, Optional<Check> check, boolean acceptsSize) {}
 
     /// @param command for `sh -c` in the service's container; empty for its health check
     public record Check(String snapshot, String command) {}

@@ -109,7 +109,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                     : volume.transferEnded("the swarm was restored from a backup: try again", now);
             Volume.Backups backups = volume.backups()
                     .current()
-                    .map(run -> volume.backups().ended(new Volume.Outcome(run.id(), now, Volume.Outcome.CANCELLED, "")))
+                    .map(run -> volume.backups().ended(Volume.Outcome.cancelled(run.id(), now, "")))
                     .orElse(volume.backups());
             changes.add(new Change.Put(still.withBackups(backups).restored()));
         }

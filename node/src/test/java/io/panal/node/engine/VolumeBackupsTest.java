@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
     private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
         return by.backUp(List.of(new VolumeBackups.Part(
-                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep()))))
+                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0))))
                 .getFirst();
     }
 
@@ -194,11 +195,28 @@ class VolumeBackupsTest extends OnOneEngine {
         Files.writeString(data.resolve("row"), "production");
         String good = backUp(data, settings).snapshot();
         backups.backUp(List.of(new VolumeBackups.Part(
-                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep()))));
+                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0))));
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
         assertThat(restored(backups, "drilled", good).resolve("row")).hasContent("production");
+    }
+
+    @Test
+    void aShrunkenBackupDeletesNoSnapshotNotEvenOfItsCompanion() throws Exception {
+        VolumeSettings settings = settings("by", "live", "keep", "last=1");
+        List<VolumeBackups.Part> parts = new ArrayList<>();
+        for (String name : List.of("companion", "shrunken")) {
+            Path data = Files.createDirectories(host.directory.resolve("volumes/" + name + "/_data"));
+            Files.write(data.resolve("rows"), new byte[20]);
+            long plausibleBytes = name.equals("shrunken") ? 500_000_000 : 20;
+            parts.add(new VolumeBackups.Part(
+                    data, settings, new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes)));
+        }
+        backups.backUp(parts);
+        backups.backUp(parts);
+        assertThat(snapshots("shrunken")).hasSize(2);
+        assertThat(snapshots("companion")).hasSize(2);
     }
 
     @Test

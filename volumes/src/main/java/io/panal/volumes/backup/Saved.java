@@ -12,11 +12,6 @@ import java.util.Map;
 public record Saved(String snapshot, String notice, long sizeBytes) {
     private static final System.Logger LOG = System.getLogger(Saved.class.getName());
 
-    /// As the result of a volume's backup in the swarm's state.
-    public String result() {
-        return (snapshot + " " + notice).strip();
-    }
-
     /// Deletes the swarm's older snapshots. If that fails, the new one is good nevertheless.
     ///
     /// @param tags that all of them have, separated by commas

@@ -8,8 +8,9 @@ import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeSettings.Method;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.system.FileTrees;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pass;
@@ -143,10 +144,14 @@ public final class VolumeBackups {
             }
             capture(pieces);
             List<Saved> saved = new ArrayList<>();
+            boolean isShrunken = false;
             for (Piece piece : pieces) {
                 saved.add(save(piece, parts));
+                long plausibleBytes = piece.part().order().plausibleBytes();
+                isShrunken |= Volume.Size.isShrunken(saved.getLast().sizeBytes(), plausibleBytes);
             }
-            for (int at = 0; at < pieces.size(); at++) {
+            // The good snapshots of a shrunken volume can only be restored with those of its companions.
+            for (int at = 0; !isShrunken && at < pieces.size(); at++) {
                 saved.set(at, retain(pieces.get(at), saved.get(at)));
             }
             return saved;

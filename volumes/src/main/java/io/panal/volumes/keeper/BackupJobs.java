@@ -93,18 +93,14 @@ final class BackupJobs {
                             own(order).backup().orElseThrow()))
                     .toList());
             for (int at = 0; at < orders.size(); at++) {
-                saved.put(
-                        orders.get(at).name(),
-                        new VolumeReports.Saved(
-                                id,
-                                results.get(at).result(),
-                                Optional.of(results.get(at).sizeBytes())));
+                Saved result = results.get(at);
+saved.put(orders.get(at).name(), new VolumeReports.Saved(id, result.snapshot(), result.notice(), Optional.of(result.sizeBytes())));
             }
         } else {
             restores.verify(checks);
             checks.forEach(check -> saved.put(
                     check.source().volume(),
-                    new VolumeReports.Saved(id, check.source().snapshot(), Optional.empty())));
+                    new VolumeReports.Saved(id, check.source().snapshot(), "", Optional.empty())));
         }
         return saved.values().iterator().next();
     }

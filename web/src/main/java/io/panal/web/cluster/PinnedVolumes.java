@@ -122,7 +122,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
             return null;
         }
         String error = outcome.text("Error");
-        String result = error.isEmpty() ? "good" : error.equals(Volume.Outcome.CANCELLED) ? "cancelled" : "failed";
+        String result = error.isEmpty() ? "good" : outcome.isTrue("IsCancelled") ? "cancelled" : "failed";
         String text = error.isEmpty() ? outcome.text("Warning") : error;
         return new Outcome(outcome.text("At"), result, isReader ? "" : text);
     }

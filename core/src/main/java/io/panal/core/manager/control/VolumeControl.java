@@ -176,11 +176,13 @@ final class VolumeControl {
     }
 
     private static Answer backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
-        return run(volume, new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty()), turn);
+        var asked = new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
+return run(volume, asked, turn);
     }
 
     private static Answer verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
-        return run(volume, new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command())), turn);
+        var asked = new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command()), false);
+return run(volume, asked, turn);
     }
 
     private static Answer run(Volume volume, BackupRuns.Asked asked, Turn turn) {
@@ -197,11 +199,12 @@ final class VolumeControl {
     }
 
     private static Answer cancel(Volume volume, Turn turn) {
-        String why = Volume.Outcome.CANCELLED;
         if (volume.transfer().isPresent()) {
-            Transfers.abort(volume.transfer().get().id(), why, turn);
+            Volume.Transfer transfer = volume.transfer().get();
+Transfers.abort(Volume.Outcome.cancelled(transfer.id(), turn.now(), transfer.target().value()), turn);
         } else if (volume.backups().current().isPresent()) {
-            BackupRuns.abort(volume, why, turn);
+            String id = volume.backups().current().get().id();
+BackupRuns.abort(volume, Volume.Outcome.cancelled(id, turn.now(), ""), turn);
         } else {
             return new Answer.Conflict("no move, restore or backup of volume %s is under way".formatted(volume.name()));
         }

@@ -50,7 +50,8 @@ public sealed interface VolumeRequest {
 
     /// @param id of the backup
     /// @param repository the secret's name; if empty, that in the volume's labels
-    record BackUp(String id, String repository) implements VolumeRequest {}
+    /// @param acceptsSize as in [io.panal.core.model.Volume.Run]
+    record BackUp(String id, String repository, boolean acceptsSize) implements VolumeRequest {}
 
     /// Ends its move, restore or backup.
     record Cancel() implements VolumeRequest {}

@@ -95,7 +95,8 @@ final class VolumeOrders {
                 run.id(),
                 content(run.repository(), volume.name(), view),
                 view.cluster().map(Repositories::author).orElse(""),
-                VolumeSettings.of(labelled).keep());
+                VolumeSettings.of(labelled).keep(),
+volume.backups().plausibleBytes(VolumeSettings.of(volume).isDump()));
     }
 
     private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {

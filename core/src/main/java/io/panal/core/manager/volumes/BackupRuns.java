@@ -31,7 +31,7 @@ public final class BackupRuns {
 
     /// @param repository the secret's name; if empty, that in each volume's labels
     /// @param check empty for a backup; else its command, or an empty text for that in the labels
-    public record Asked(String id, String repository, Optional<String> check) {}
+    public record Asked(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
     /// @param asked the secret's name; if empty, that in the volume's labels
     public static Optional<Secret> repository(String asked, Volume volume, View view) {
@@ -72,7 +72,7 @@ public final class BackupRuns {
         for (Volume each : all) {
             Optional<Volume.Check> check = asked.check()
                     .map(command -> new Volume.Check(
-                            each.backups().lastGood().orElseThrow().snapshot(),
+                            each.backups().lastGood().orElseThrow().result(),
                             command.isEmpty()
                                     ? VolumeSettings.of(volume).extras().check()
                                     : command));
@@ -84,7 +84,7 @@ public final class BackupRuns {
                             .id(),
                     turn.now(),
                     volume.name(),
-                    check);
+check, asked.acceptsSize());
             turn.put(each.withBackups(
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }
@@ -138,13 +138,12 @@ public final class BackupRuns {
     }
 
     /// Ends the current run of a volume and of its companions.
-    public static void abort(Volume volume, String why, Turn turn) {
-        String id = volume.backups().current().orElseThrow().id();
+    public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
         for (Volume each : volume.owner()
                 .map(node -> List.copyOf(turn.view().volumesOn(node)))
                 .orElse(List.of(volume))) {
-            if (each.backups().current().filter(run -> run.id().equals(id)).isPresent()) {
-                turn.put(each.withBackups(each.backups().ended(new Volume.Outcome(id, turn.now(), why, ""))));
+            if (each.backups().current().filter(run -> run.id().equals(outcome.id())).isPresent()) {
+                turn.put(each.withBackups(each.backups().ended(outcome)));
             }
         }
     }
@@ -152,7 +151,8 @@ public final class BackupRuns {
     /// Follows the schedules of a volume, as the turn has it now.
     static void follow(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
-            VolumeWaits.unreachable(volume, turn.view()).ifPresent(why -> abort(volume, why, turn));
+            String id = volume.backups().current().get().id();
+            VolumeWaits.unreachable(volume, turn.view()).ifPresent(reason -> abort(volume, new Volume.Outcome(id, turn.now(), reason, ""), turn));
             return;
         }
         VolumeSettings settings = VolumeSettings.of(volume);
@@ -183,7 +183,7 @@ public final class BackupRuns {
     }
 
     private static void start(Volume volume, Optional<String> check, Turn turn) {
-        var asked = new Asked(turn.newId().value(), "", check);
+        var asked = new Asked(turn.newId().value(), "", check, false);
         if (repository("", volume, turn.view()).isPresent()) {
             Optional<String> _ = begin(volume, asked, turn);
         } else {
@@ -208,7 +208,7 @@ public final class BackupRuns {
     /// Each pause is as long as the time since the scheduled attempt, so they double.
     private static boolean isRetryDue(Volume.Backups backups, Turn turn) {
         Optional<Volume.Outcome> failed =
-                backups.last().filter(last -> !last.isGood() && !last.error().equals(Volume.Outcome.CANCELLED));
+                backups.last().filter(Volume.Outcome::isFailed);
         if (failed.isEmpty() || backups.settledUntil().isEmpty()) {
             return false;
         }

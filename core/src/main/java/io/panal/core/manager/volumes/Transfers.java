@@ -138,8 +138,8 @@ public final class Transfers {
     }
 
     /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
-    public static void abort(String id, String why, Turn turn) {
-        List.copyOf(turn.view().volumesIn(id)).forEach(volume -> turn.put(volume.transferEnded(why, turn.now())));
+    public static void abort(Volume.Outcome outcome, Turn turn) {
+        List.copyOf(turn.view().volumesIn(outcome.id())).forEach(volume -> turn.put(volume.transferEnded(outcome)));
     }
 
     /// Takes a transfer to its next phase if the present one is over.
@@ -155,7 +155,7 @@ public final class Transfers {
         Optional<String> failure =
                 failure(volumes, transfer, view).or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
         if (failure.isPresent()) {
-            abort(id, failure.get(), turn);
+            abort(new Volume.Outcome(id, turn.now(), failure.get(), transfer.target().value()), turn);
             return;
         }
         switch (transfer.phase()) {

@@ -96,26 +96,22 @@ public final class VolumeNews {
                         : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
             case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
             case VolumeReports.Saved saved ->
-                ended(volume, new Volume.Outcome(saved.run(), now, "", saved.snapshot(), size(volume, saved)));
+                ended(volume, outcome(volume, saved, now));
             case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
             case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
         };
     }
 
-    private static Optional<Volume.Size> size(Volume volume, VolumeReports.Saved saved) {
+    private static Volume.Outcome outcome(Volume volume, VolumeReports.Saved saved, Instant now) {
         boolean isDump = VolumeSettings.of(volume).isDump();
-        long former = volume.backups()
-                .lastGood()
-                .flatMap(Volume.Outcome::size)
-                .filter(size -> size.isDump() == isDump)
-                .map(Volume.Size::bytes)
-                .orElse(0L);
+        long plausible = volume.backups().plausibleBytes(isDump);
         boolean isMeant = !VolumeSettings.of(volume).repository().isEmpty()
                 || volume.backups()
                         .current()
                         .filter(run -> run.origin().equals(volume.name()))
                         .isPresent();
-        return saved.sizeBytes().map(bytes -> new Volume.Size(bytes, former, isMeant, isDump));
+        Optional<Volume.Size> size = saved.sizeBytes().map(bytes -> new Volume.Size(bytes, plausible, isMeant, isDump));
+return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
     }
 
     private static Volume ended(Volume volume, Volume.Outcome outcome) {

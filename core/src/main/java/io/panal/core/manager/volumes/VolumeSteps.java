@@ -71,7 +71,7 @@ public final class VolumeSteps {
                 volume.transfers()
                         .last()
                         .filter(last -> !last.isGood())
-                        .ifPresent(last -> Transfers.abort(last.id(), last.error(), turn));
+                        .ifPresent(last -> Transfers.abort(last, turn));
             }
             case Change.Put(Task _) -> {}
             case Change.Put(Stored<?> object) -> {
