@@ -355,6 +355,7 @@ public final class ApiJson {
         }
         node.set("Spec", spec);
         node.set("TLSInfo", Codec.JSON.tree(cluster.authority().wanted()));
+        cluster.backups().last().ifPresent(last -> node.set("LastBackup", Codec.JSON.tree(last)));
         node.put("RootRotationInProgress", cluster.authority().rotation().isPresent());
         Cluster.Addressing addressing = cluster.addressing();
         node.set(

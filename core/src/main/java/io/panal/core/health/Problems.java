@@ -1,13 +1,15 @@
 package io.panal.core.health;
 
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
+import io.panal.core.model.SwarmBackupState;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
+import io.panal.core.volume.StateBackupSchedule;
 import io.panal.core.volume.VolumeSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,13 +139,7 @@ public final class Problems {
     private static List<Problem> swarm(Cluster cluster, Observation seen) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        String error = cluster.spec().labels().getOrDefault(VolumeSettings.BACKUP + "error", "");
-        if (!error.isEmpty()) {
-            found.add(Condition.warning(
-                    Kind.BACKUP,
-                    "the last backup of the swarm failed: " + error,
-                    "remove that cause, and run `panal swarm backup`"));
-        }
+        stateBackup(cluster, seen).ifPresent(cause -> found.add(Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
         cluster.authority()
                 .rotation()
                 .filter(_ -> seen.hasLasted(changed, Duration.ofMinutes(2)))
@@ -161,6 +157,18 @@ public final class Problems {
         return found.stream()
                 .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.dated(changed))))
                 .toList();
+    }
+
+    private static Optional<String> stateBackup(Cluster cluster, Observation seen) {
+        Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
+        if (last.isPresent() && !last.get().error().isEmpty()) {
+            return Optional.of("the last backup of the swarm failed: " + last.get().error());
+        }
+        return StateBackupSchedule.dueSince(seen.view(), seen.now())
+                .filter(seen::isOverdue)
+                .map(_ -> "the backup of the swarm is overdue")
+                .or(() -> last.filter(backup -> !backup.warning().isEmpty())
+                        .map(backup -> "the swarm's state is saved, but " + backup.warning()));
     }
 
     /// For the leader, which can read the swarm's root certificate.

@@ -1,14 +1,16 @@
 package io.panal.core.model;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -23,15 +25,37 @@ public record Cluster(
         ClusterSpec spec,
         Authority authority,
         Addressing addressing,
-        Optional<String> unlockKey)
+        Optional<String> unlockKey,
+        SwarmBackupState backups)
         implements Stored<Cluster> {
+    /// Release 0.2.0 has labels in place of `backups`.
+    public Cluster {
+        Map<String, String> labels = new TreeMap<>(spec.labels());
+        backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).taking(labels);
+        spec = spec.withLabels(labels);
+    }
+
+    public Cluster(Id<Cluster> id, Meta meta, ClusterSpec spec, Authority authority, Addressing addressing, Optional<String> unlockKey) {
+        this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE);
+    }
+
+    /// What the log and snapshots get in place of `spec`.
+    @JsonProperty("Spec")
+    ClusterSpec storedSpec() {
+        return backups.signed(spec);
+    }
+
+    public Cluster withBackups(SwarmBackupState next) {
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, next);
+    }
+
 
     public Cluster respecified(ClusterSpec next) {
-        return new Cluster(id, meta, next, authority, addressing, unlockKey);
+        return new Cluster(id, meta, next, authority, addressing, unlockKey, backups);
     }
 
     public Cluster reauthorised(Authority next) {
-        return new Cluster(id, meta, spec, next, addressing, unlockKey);
+        return new Cluster(id, meta, spec, next, addressing, unlockKey, backups);
     }
 
     /// Ends the change to the next root, and forgets the external CAs of the former one.
@@ -44,12 +68,12 @@ public record Cluster(
     }
 
     public Cluster lockedWith(Optional<String> key) {
-        return new Cluster(id, meta, spec, authority, addressing, key);
+        return new Cluster(id, meta, spec, authority, addressing, key, backups);
     }
 
     @Override
     public Cluster stamped(Meta stamp) {
-        return new Cluster(id, stamp, spec, authority, addressing, unlockKey);
+        return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups);
     }
 
     /// @param caCertificate PEM; the root certificate that every node trusts

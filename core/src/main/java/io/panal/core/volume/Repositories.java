@@ -32,8 +32,6 @@ public final class Repositories {
     /// The path of the swarm's state and its built images.
     public static final String STATE = "state";
 
-    /// The label of a restored swarm that has its [#author].
-    public static final String AUTHOR = VolumeSettings.BACKUP + "author";
 
     private Repositories() {}
 
@@ -76,7 +74,8 @@ public final class Repositories {
     /// The name under which a swarm signs its snapshots. A restored swarm continues that of its backup with a dot and
     /// a number, because the original may still run.
     public static String author(Cluster cluster) {
-        return cluster.spec().labels().getOrDefault(AUTHOR, cluster.id().value());
+        String author = cluster.backups().author();
+return author.isEmpty() ? cluster.id().value() : author;
     }
 
     /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. One without an author

@@ -44,7 +44,8 @@ final class LeaderRequests {
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     Answer submit(Command command, Deadline deadline) throws InterruptedException {
         Optional<Answer> refusal = MixedReleases.refusal(command, manager.view());
-        return refusal.isPresent() ? refusal.get() : carriedOut(LeaderRequest.toDo(command, end(deadline)), deadline);
+        Command sent = MixedReleases.compatible(command, manager.view());
+        return refusal.isPresent() ? refusal.get() : carriedOut(LeaderRequest.toDo(sent, end(deadline)), deadline);
     }
 
     /// Computes the deadline once, from the time left; the clock may be changed later.

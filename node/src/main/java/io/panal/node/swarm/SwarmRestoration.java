@@ -100,9 +100,8 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                 .filter(node -> !node.id().equals(self.id()) && !node.isDown())
                 .forEach(node -> changes.add(new Change.Put(node.heard(Node.State.UNKNOWN, ""))));
         Cluster cluster = saved.cluster().orElseThrow();
-        Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
-        labels.put(Repositories.AUTHOR, Repositories.author(cluster) + "." + now.getEpochSecond());
-        changes.add(new Change.Put(cluster.respecified(cluster.spec().withLabels(labels))));
+        String author = Repositories.author(cluster) + "." + now.getEpochSecond();
+        changes.add(new Change.Put(cluster.withBackups(cluster.backups().withAuthor(author))));
         for (Volume volume : saved.volumes().all()) {
             Volume still = volume.transfer().isEmpty()
                     ? volume

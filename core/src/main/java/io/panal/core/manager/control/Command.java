@@ -15,6 +15,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.SwarmBackupState;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
 import java.util.List;
@@ -35,7 +36,12 @@ public sealed interface Command {
 
     /// @param version of the cluster object on which the spec is based
     /// @param fresh replacements for present keys
-    record UpdateCluster(long version, Cluster.ClusterSpec spec, FreshKeys fresh) implements Command {}
+    /// @param backup one that has just ended. A leader of release 0.2.0 ignores it, and at worst makes another
+    record UpdateCluster(long version, Cluster.ClusterSpec spec, FreshKeys fresh, Optional<SwarmBackupState.Attempt> backup) implements Command {
+        public UpdateCluster(long version, Cluster.ClusterSpec spec, FreshKeys fresh) {
+            this(version, spec, fresh, Optional.empty());
+        }
+    }
 
     /// @param tokens the new join tokens; an empty text keeps the present one
     /// @param rotation a change to another root certificate

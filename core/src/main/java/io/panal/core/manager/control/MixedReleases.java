@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
+import io.panal.core.model.Cluster;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Node;
 import io.panal.core.model.Route;
@@ -30,6 +31,15 @@ public final class MixedReleases {
                         .map(old -> new Answer.Unsupported(
                                 "this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
                                         .formatted(needed, name(old), release(old)))));
+    }
+
+    /// The command in a form that a leader of release 0.2.0 carries out without a loss.
+    public static Command compatible(Command command, View view) {
+        if (command instanceof Command.UpdateCluster update && view.cluster().isPresent()) {
+            Cluster.ClusterSpec spec = view.cluster().get().backups().signed(update.spec());
+            return new Command.UpdateCluster(update.version(), spec, update.fresh(), update.backup());
+        }
+        return command;
     }
 
     /// Its labels must be read, because [Release#neededBy] does not look into them.

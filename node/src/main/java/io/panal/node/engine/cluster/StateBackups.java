@@ -10,9 +10,11 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Secret;
+import io.panal.core.model.SwarmBackupState.Attempt;
 import io.panal.core.model.Volume;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
+import io.panal.core.volume.StateBackupSchedule;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.LastingThreads;
@@ -34,17 +36,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /// Backs up the swarm's state when a user asks, and on the leader by a schedule.
-///
-/// The swarm has the same labels for this as a volume. Two more say when the last backup was made and why it failed,
-/// so that a new leader continues the schedule, and `panal doctor` sees a failure.
 final class StateBackups implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(StateBackups.class.getName());
-    private static final List<String> SETTINGS = List.of("to", "schedule", "timezone", "keep");
-    private static final String LAST = VolumeSettings.BACKUP + "last";
-    private static final String ERROR = VolumeSettings.BACKUP + "error";
     private static final Duration LOOK = Duration.ofSeconds(20);
     private static final int ATTEMPTS = 3;
-    private static final Duration RETRY = Duration.ofMinutes(5);
 
     private final Swarm swarm;
     private final Restic.Setup setup;
@@ -67,31 +62,20 @@ final class StateBackups implements AutoCloseable {
     Saved backUp(Map<String, String> asked) throws IOException, InterruptedException {
         Instant began = Instant.now();
         View view = swarm.view();
-        Map<String, String> labels = settingsOf(view);
+        Map<String, String> labels = StateBackupSchedule.labels(view);
         if (asked.containsKey("to") && !asked.get("to").equals(labels.get(VolumeSettings.BACKUP + "to"))) {
             // The rules of one repository must delete nothing in another.
             labels.clear();
         }
-        SETTINGS.stream()
+        StateBackupSchedule.SETTINGS.stream()
                 .filter(asked::containsKey)
                 .forEach(key -> labels.put(VolumeSettings.BACKUP + key, asked.getOrDefault(key, "")));
         Saved saved = save(view, labels);
-        if (asked.containsKey("schedule") || labels.equals(settingsOf(view))) {
-            SETTINGS.forEach(key -> labels.putIfAbsent(VolumeSettings.BACKUP + key, ""));
-            note(labels, began, saved.notice());
+        if (asked.containsKey("schedule") || labels.equals(StateBackupSchedule.labels(view))) {
+            StateBackupSchedule.SETTINGS.forEach(key -> labels.putIfAbsent(VolumeSettings.BACKUP + key, ""));
+            note(labels, new Attempt(began, "", saved.notice()));
         }
         return saved;
-    }
-
-    private static Map<String, String> labelsOf(View view) {
-        return view.cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of());
-    }
-
-    private static Map<String, String> settingsOf(View view) {
-        Map<String, String> labels = new TreeMap<>(labelsOf(view));
-        labels.keySet()
-                .retainAll(SETTINGS.stream().map(VolumeSettings.BACKUP::concat).toList());
-        return labels;
     }
 
     private static VolumeSettings read(Map<String, String> labels) throws HttpRefusal {
@@ -131,19 +115,16 @@ final class StateBackups implements AutoCloseable {
         return found.isPresent() && Repository.of(found.get()).hasWeakPassword();
     }
 
-    /// Stores the end of a backup together with other labels; an empty value removes one.
-    private void note(Map<String, String> changes, Instant began, String error) throws IOException {
+    /// Stores the end of a backup together with labels; an empty value removes one.
+    private void note(Map<String, String> changes, Attempt backup) throws IOException {
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Cluster cluster = swarm.view().cluster().orElseThrow();
-            Map<String, String> changed = new TreeMap<>(changes);
-            changed.put(LAST, Codec.text(began));
-            changed.put(ERROR, error);
             Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
-            labels.putAll(changed);
-            changed.keySet().forEach(key -> labels.remove(key, ""));
+            labels.putAll(changes);
+            changes.keySet().forEach(key -> labels.remove(key, ""));
             var update = new Command.UpdateCluster(
-                    cluster.meta().version().index(), cluster.spec().withLabels(labels), nothing);
+                    cluster.meta().version().index(), cluster.spec().withLabels(labels), nothing, Optional.of(backup));
             if (swarm.submit(update) instanceof Answer.Done) {
                 return;
             }
@@ -167,47 +148,21 @@ final class StateBackups implements AutoCloseable {
     }
 
     private void backUpIfDue() throws IOException, InterruptedException {
-        if (!isDue(swarm.copy().orElse(View.EMPTY))
+        Instant began = Instant.now();
+        if (StateBackupSchedule.dueSince(swarm.copy().orElse(View.EMPTY), began).isEmpty()
                 || !(swarm.standing() instanceof Standing.Manager manager)
                 || !manager.leader().equals(Optional.of(manager.self()))) {
             return;
         }
-        Instant began = Instant.now();
         View view = swarm.view();
-        String error;
+        Attempt backup;
         try {
-            error = save(view, settingsOf(view)).notice();
+            backup = new Attempt(began, "", save(view, StateBackupSchedule.labels(view)).notice());
         } catch (IOException failed) {
-            error = String.valueOf(failed.getMessage());
+            backup = new Attempt(began, String.valueOf(failed.getMessage()), "");
             LOG.log(WARNING, () -> "could not back up the swarm reason=" + failed.getMessage());
         }
-        note(Map.of(), began, error);
-    }
-
-    /// A restore takes the snapshots that the state records, so the state also follows each backup of a volume.
-    private static boolean isDue(View view) throws HttpRefusal {
-        Instant last = last(view);
-        Optional<Cron> cron = read(settingsOf(view)).schedule();
-        if (cron.isEmpty()) {
-            return false;
-        }
-        Stream<Instant> others = labelsOf(view).containsKey(ERROR)
-                ? Stream.of(last.plus(RETRY))
-                : view.volumes().all().stream()
-                        .flatMap(volume -> volume.backups().lastGood().stream())
-                        .map(Volume.Outcome::at)
-                        .filter(last::isBefore);
-        return Stream.concat(cron.get().next(last).stream(), others).anyMatch(Instant.now()::isAfter);
-    }
-
-    /// A time far ahead is from a wrong clock, and must not hold the schedule.
-    private static Instant last(View view) {
-        try {
-            Instant last = Instant.parse(labelsOf(view).getOrDefault(LAST, ""));
-            return last.isAfter(Instant.now().plus(Duration.ofHours(3))) ? Instant.EPOCH : last;
-        } catch (DateTimeParseException _) {
-            return Instant.EPOCH;
-        }
+        note(Map.of(), backup);
     }
 
     @Override
