@@ -180,13 +180,14 @@ public final class AlertCommands {
                         .filters(Map.of("label", List.of(Secret.ALERT_FORMAT)))
                         .toString())) {
             Map<String, String> labels = secret.strings("Spec.Labels");
-            String fine = labels.containsKey(Receiver.DELIVERED) ? "delivered" : "nothing sent yet";
+            String error = secret.text("Alerts.Error");
+            String fine = secret.has("Alerts.DeliveredAt") ? "delivered" : "nothing sent yet";
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("Name", secret.text("Spec.Name"));
             row.put("Format", labels.get(Secret.ALERT_FORMAT));
             row.put("Period", labels.getOrDefault(Receiver.PERIOD, ""));
-            row.put("Open", Integer.toString(Receiver.open(labels).size()));
-            row.put("Status", labels.containsKey(Receiver.ERROR) ? "failing: " + labels.get(Receiver.ERROR) : fine);
+            row.put("Open", Integer.toString(secret.trees("Alerts.Problems").size()));
+            row.put("Status", error.isEmpty() ? fine : "failing: " + error);
             rows.add(row);
         }
         rows.sort(Comparator.comparing(row -> String.valueOf(row.get("Name"))));

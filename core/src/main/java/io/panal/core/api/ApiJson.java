@@ -337,6 +337,7 @@ public final class ApiJson {
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(secret.spec());
         spec.remove("Data");
         node.set("Spec", spec);
+        secret.alerts().ifPresent(alerts -> node.set("Alerts", Codec.JSON.tree(alerts)));
         return node;
     }
 

@@ -2,15 +2,18 @@ package io.panal.core.health;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
+import io.panal.core.text.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
@@ -27,10 +30,10 @@ public record AlertMessage(
         List<Problem> firing, List<Problem> resolved, List<Problem> lasting, List<Problem> consequences) {
     static final AlertMessage EMPTY = new AlertMessage(List.of(), List.of(), List.of(), List.of());
 
-    /// A chat shows no more at a glance.
-    private static final int LINES_MAX = 10;
-
-    private static final int AFFECTED_MAX = 50;
+    /// Discord takes 2,000 characters of text, and other receivers count the whole body.
+    private static final int BYTES_MAX = 2000;
+    /// A list of affected objects has one name for so many characters that a text may have.
+    private static final int NAME_CHARACTERS = 40;
 
     /// For `panal alert test`.
     public static AlertMessage test(Instant now) {
@@ -45,10 +48,41 @@ public record AlertMessage(
         return new AlertMessage(List.of(), firing, lasting, consequences);
     }
 
-    /// @return JSON; empty for a ping
+    AlertMessage plus(AlertMessage other) {
+        return new AlertMessage(
+                Stream.concat(firing.stream(), other.firing.stream()).toList(),
+                Stream.concat(resolved.stream(), other.resolved.stream()).toList(),
+                Stream.concat(lasting.stream(), other.lasting.stream()).toList(),
+                consequences);
+    }
+
+    List<Problem> problems() {
+        return Stream.of(firing, lasting, resolved).flatMap(List::stream).toList();
+    }
+
+    /// Whether no text must be shortened, whatever the swarm's id and the time are.
+    boolean fits(Receiver.Format format) {
+        return body(format, new Id<>("x".repeat(25)), Instant.EPOCH.plusNanos(1), BYTES_MAX).length <= BYTES_MAX;
+    }
+
+    /// @return JSON, whose texts are shortened until it fits; empty for a ping
     public byte[] body(Receiver.Format format, Id<Cluster> swarm, Instant now) {
+        for (int characters = BYTES_MAX; ; characters = characters * 3 / 4) {
+            byte[] body = shortened(characters).body(format, swarm, now, characters);
+            if (body.length <= BYTES_MAX || characters == 0) {
+                return body;
+            }
+        }
+    }
+
+    private AlertMessage shortened(int characters) {
+        UnaryOperator<List<Problem>> cut = all -> all.stream().map(problem -> problem.shortened(characters)).toList();
+        return new AlertMessage(cut.apply(firing), cut.apply(resolved), cut.apply(lasting), consequences);
+    }
+
+    private byte[] body(Receiver.Format format, Id<Cluster> swarm, Instant now, int characters) {
         return switch (format) {
-            case JSON -> Codec.JSON.write(plain(swarm));
+            case JSON -> Codec.JSON.write(plain(swarm, characters / NAME_CHARACTERS));
             case SLACK ->
                 Codec.JSON.write(Map.of(
                         "text",
@@ -58,7 +92,7 @@ public record AlertMessage(
         };
     }
 
-    private ObjectNode plain(Id<Cluster> swarm) {
+    private ObjectNode plain(Id<Cluster> swarm, int affectedMax) {
         ObjectNode body = JsonNodeFactory.instance
                 .objectNode()
                 .put("Swarm", swarm.value())
@@ -68,7 +102,7 @@ public record AlertMessage(
                 .set(
                         "Affects",
                         Codec.JSON.tree(
-                                affected(problem).stream().limit(AFFECTED_MAX).toList()))));
+                                affected(problem).stream().limit(affectedMax).toList()))));
         ArrayNode ends = body.putArray("Resolved");
         resolved.forEach(problem -> ends.add(Codec.JSON.tree(problem)));
         return body;
@@ -87,7 +121,7 @@ public record AlertMessage(
 
     private String summary(Problem problem) {
         List<String> affected = affected(problem);
-        return problem.cause() + (affected.isEmpty() ? "" : " (affects %s)".formatted(Problems.some(affected)));
+        return problem.cause() + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.some(affected), 200)));
     }
 
     private String text(Id<Cluster> swarm) {
@@ -95,20 +129,14 @@ public record AlertMessage(
         firing.forEach(problem ->
                 lines.add("%s: %s\nCure: %s".formatted(problem.severity(), summary(problem), problem.cure())));
         resolved.forEach(problem -> lines.add("RESOLVED: " + problem.cause()));
-        String rest = lines.size() <= LINES_MAX
-                ? ""
-                : "\nand %d more: see `panal doctor`".formatted(lines.size() - LINES_MAX);
-        return lines.stream()
-                .limit(LINES_MAX)
-                .collect(Collectors.joining("\n", "Panal swarm %.12s\n".formatted(swarm.value()), rest));
+        return "Panal swarm %.12s\n%s".formatted(swarm.value(), String.join("\n", lines));
     }
 
     /// An alert that is not repeated ends by itself, and Alertmanager then calls it resolved. That must not follow
     /// from a swarm that has lost its leader for a while.
     private ArrayNode alerts(Id<Cluster> swarm, Instant now) {
         ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
-        for (Problem problem :
-                Stream.of(firing, lasting, resolved).flatMap(List::stream).toList()) {
+        for (Problem problem : problems()) {
             Duration life =
                     problem.severity() == Severity.NOTE ? AlertPlan.REPETITION.multipliedBy(2) : Duration.ofHours(4);
             // The severity is a label, so a worse problem is another alert.

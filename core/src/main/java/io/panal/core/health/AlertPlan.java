@@ -3,22 +3,32 @@ package io.panal.core.health;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Problem;
+import io.panal.core.model.SentAlerts;
 import io.panal.core.text.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides what one receiver is told, and when. It lasts for one term of a leader; its time must be monotonic.
 public final class AlertPlan {
-    /// They are stored in a label. Further problems follow when these have ended.
-    private static final int OPEN_MAX = 50;
+    /// Further warnings are counted, and follow when these have ended.
+    private static final int WARNINGS_MAX = 50;
+    /// They are one entry of the log. A new leader sends the others again.
+    private static final int STORED_MAX = 500;
+
     /// A problem that returns within this time has not ended.
     private static final Duration QUIET = Duration.ofSeconds(10);
     /// A new leader knows every node's state only after this time.
@@ -36,24 +46,31 @@ public final class AlertPlan {
     private final Map<String, Duration> firstSeen = new TreeMap<>();
     private final Map<String, Duration> lastSeen = new TreeMap<>();
     private final Map<String, Duration> worseSince = new TreeMap<>();
+    private final Map<String, Duration> sentAt = new TreeMap<>();
+    private final Map<String, Duration> refusedAt = new TreeMap<>();
     private Optional<Duration> triedAt = Optional.empty();
     private String error;
-    private String delivered;
+    private Optional<Instant> deliveredAt;
+
+    /// Why a message has not arrived.
+    ///
+    /// @param isRefusal whether the receiver has read it, so that another message may pass
+    public record Failure(String reason, boolean isRefusal) {}
 
     public AlertPlan(Receiver receiver, Duration now) {
         began = now;
-        Receiver.open(receiver.secret().spec().labels()).forEach(problem -> open.put(problem.id(), problem));
-        error = receiver.label(Receiver.ERROR);
-        delivered = receiver.label(Receiver.DELIVERED);
+        receiver.sent().problems().forEach(problem -> open.put(problem.id(), problem));
+        error = receiver.sent().error();
+        deliveredAt = receiver.sent().deliveredAt();
     }
 
-    /// The one message that is due. Report its fate to [#sent] or [#failed] before the next call.
+    /// The most urgent message that is due. Report its fate to [#sent] or [#failed] before the next call.
     public Optional<AlertMessage> next(Receiver receiver, List<Problem> problems, Duration now) {
         List<Problem> real = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE
                         && !problem.object().id().equals(receiver.secret().id().value()))
                 .toList();
-        List<Problem> causes = causes(real);
+        List<Problem> causes = limited(causes(real));
         note(real, causes, now);
         List<Problem> worse = worsened(causes, now);
         if (!error.isEmpty() && !hasPassed(RETRY, now)) {
@@ -62,37 +79,73 @@ public final class AlertPlan {
         if (receiver.format() == Receiver.Format.PING) {
             boolean isStuck = real.stream()
                     .anyMatch(problem -> problem.kind() == Kind.LEADER && problem.severity() == Severity.CRITICAL);
-            return Optional.of(AlertMessage.EMPTY)
-                    .filter(_ -> !isStuck && (!error.isEmpty() || hasPassed(receiver.period(), now)));
+            boolean isDue = !error.isEmpty() || hasPassed(receiver.period(), now);
+            return isDue && !isStuck ? Optional.of(AlertMessage.EMPTY) : Optional.empty();
         }
         Stream<Problem> fresh = causes.stream()
                 .filter(problem -> !open.containsKey(problem.id())
-                        && now.minus(firstSeen.getOrDefault(problem.id(), now)).compareTo(receiver.period()) >= 0)
-                .limit(Math.max(0, OPEN_MAX - open.size()));
-        List<Problem> firing = Stream.concat(worse.stream(), fresh).toList();
-        List<Problem> resolved = open.values().stream()
-                .filter(problem -> now.minus(lastSeen.getOrDefault(
-                                        problem.id(), began.plus(SETTLING).minus(QUIET)))
-                                .compareTo(QUIET)
-                        >= 0)
-                .toList();
-        List<Problem> lasting = open.values().stream()
-                .filter(problem -> !resolved.contains(problem))
-                .toList();
-        boolean repeats = receiver.format() == Receiver.Format.ALERTMANAGER
-                && !lasting.isEmpty()
-                && (!error.isEmpty() || hasPassed(REPETITION, now));
-        return firing.isEmpty() && resolved.isEmpty() && !repeats
-                ? Optional.empty()
-                : Optional.of(new AlertMessage(
-                        firing,
-                        resolved.stream()
-                                .map(problem -> asEnded(problem, problems))
-                                .toList(),
-                        lasting,
-                        real.stream()
-                                .filter(problem -> !problem.follows().isEmpty())
-                                .toList()));
+                        && now.minus(firstSeen.getOrDefault(problem.id(), now)).compareTo(receiver.period()) >= 0);
+        List<Problem> consequences = real.stream().filter(problem -> !problem.follows().isEmpty()).toList();
+        List<AlertMessage> due = new ArrayList<>();
+        for (Problem problem : Stream.concat(worse.stream(), fresh).sorted(Comparator.comparing(Problem::severity)).toList()) {
+            List<Problem> replaced = Stream.ofNullable(open.get(problem.id())).toList();
+            due.add(new AlertMessage(List.of(problem), List.of(), replaced, consequences));
+        }
+        List<AlertMessage> repetitions = new ArrayList<>();
+        for (Problem problem : open.values()) {
+            Duration seenAt = lastSeen.getOrDefault(problem.id(), began.plus(SETTLING).minus(QUIET));
+            Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPETITION)));
+            if (now.minus(seenAt).compareTo(QUIET) >= 0) {
+                due.add(new AlertMessage(List.of(), List.of(asEnded(problem, problems)), List.of(), consequences));
+            } else if (receiver.format() == Receiver.Format.ALERTMANAGER && age.compareTo(REPETITION) >= 0) {
+                repetitions.add(new AlertMessage(List.of(), List.of(), List.of(problem), consequences));
+            }
+        }
+        repetitions.sort(Comparator.comparing(part -> sentAt.getOrDefault(id(part), began)));
+        due.addAll(repetitions);
+        return packed(due, receiver.format());
+    }
+
+    /// Joins the first parts, as many as fit. Those that were refused come last, alone and in turns.
+    ///
+    /// @param parts each about one problem
+    private Optional<AlertMessage> packed(List<AlertMessage> parts, Receiver.Format format) {
+        refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::id).collect(Collectors.toCollection(TreeSet::new)));
+        List<AlertMessage> untried = parts.stream().filter(part -> !refusedAt.containsKey(id(part))).toList();
+        if (untried.isEmpty()) {
+            return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(id(part), began)));
+        }
+        AlertMessage message = untried.getFirst();
+        for (int at = 1; at < untried.size() && message.plus(untried.get(at)).fits(format); at++) {
+            message = message.plus(untried.get(at));
+        }
+        return Optional.of(message);
+    }
+
+    private static String id(AlertMessage part) {
+        return part.problems().getFirst().id();
+    }
+
+    /// Replaces the warnings that find no room by one that counts them.
+    private List<Problem> limited(List<Problem> causes) {
+        Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
+        long warnings = open.values().stream()
+                .filter(problem -> problem.severity() == Severity.WARNING && !problem.id().equals(rest.id()))
+                .count();
+        List<Problem> kept = new ArrayList<>();
+        for (Problem problem : causes) {
+            if (problem.severity() == Severity.CRITICAL || open.containsKey(problem.id())) {
+                kept.add(problem);
+            } else if (warnings < WARNINGS_MAX) {
+                kept.add(problem);
+                warnings++;
+            }
+        }
+        int leftOut = causes.size() - kept.size();
+        if (leftOut > 0) {
+            kept.add(rest.withCause("alerts leave out %d of the warnings, because %d are open".formatted(leftOut, WARNINGS_MAX)));
+        }
+        return kept;
     }
 
     /// Those that were sent as warnings, and have been critical for a while. The way back is no news.
@@ -135,24 +188,22 @@ public final class AlertPlan {
 
     private void note(List<Problem> all, List<Problem> causes, Duration now) {
         for (Problem problem : all) {
-            // The conditions of a node that is away are unknown, not cured.
-            open.values().stream()
-                    .filter(sent -> sent.id().equals(problem.id())
-                            || (problem.kind() == Kind.NODES
-                                    && sent.object()
-                                            .id()
-                                            .equals(problem.object().id())))
-                    .forEach(sent -> lastSeen.put(sent.id(), now));
+            if (open.containsKey(problem.id())) {
+                lastSeen.put(problem.id(), now);
+            }
+            if (problem.kind() == Kind.NODES) {
+                // The conditions of a node that is away are unknown, not cured.
+                open.values().stream()
+                        .filter(sent -> sent.object().id().equals(problem.object().id()))
+                        .forEach(sent -> lastSeen.put(sent.id(), now));
+            }
         }
-        lastSeen.entrySet()
-                .removeIf(seen -> !open.containsKey(seen.getKey())
-                        && now.minus(seen.getValue()).compareTo(QUIET) >= 0
-                        && causes.stream().noneMatch(problem -> problem.id().equals(seen.getKey())));
-        firstSeen.keySet().retainAll(lastSeen.keySet());
         for (Problem problem : causes) {
             firstSeen.putIfAbsent(problem.id(), now);
             lastSeen.put(problem.id(), now);
         }
+        lastSeen.entrySet().removeIf(seen -> !open.containsKey(seen.getKey()) && now.minus(seen.getValue()).compareTo(QUIET) >= 0);
+        firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 
     private boolean hasPassed(Duration time, Duration now) {
@@ -166,36 +217,28 @@ public final class AlertPlan {
             open.remove(problem.id());
             firstSeen.remove(problem.id());
         });
-        if (delivered.isEmpty()
+        message.problems().forEach(problem -> sentAt.put(problem.id(), now));
+        sentAt.keySet().retainAll(open.keySet());
+        if (deliveredAt.isEmpty()
                 || !error.isEmpty()
                 || !message.firing().isEmpty()
                 || !message.resolved().isEmpty()) {
-            delivered = clock.truncatedTo(ChronoUnit.SECONDS).toString();
+            deliveredAt = Optional.of(clock.truncatedTo(ChronoUnit.SECONDS));
         }
         error = "";
         triedAt = Optional.of(now);
     }
 
-    public void failed(String why, Duration now) {
-        error = Printable.line(why, 300);
+    public void failed(AlertMessage message, Failure failure, Duration now) {
+        if (failure.isRefusal()) {
+            message.problems().forEach(problem -> refusedAt.put(problem.id(), now));
+        }
+        error = Printable.line(failure.reason(), 300);
         triedAt = Optional.of(now);
     }
 
-    /// The labels that the receiver's secret should have.
-    public Map<String, String> labels(Receiver receiver) {
-        Map<String, String> labels = new TreeMap<>(receiver.secret().spec().labels());
-        labels.put(
-                Receiver.OPEN,
-                open.isEmpty()
-                        ? ""
-                        : new String(
-                                Codec.JSON.write(new Receiver.Open(List.copyOf(open.values()))),
-                                StandardCharsets.UTF_8));
-        labels.put(Receiver.ERROR, error);
-        labels.put(Receiver.DELIVERED, delivered);
-        labels.entrySet()
-                .removeIf(label -> label.getKey().startsWith(Receiver.PREFIX)
-                        && label.getValue().isEmpty());
-        return labels;
+    /// What the next leader should know.
+    public SentAlerts state() {
+        return new SentAlerts(open.values().stream().limit(STORED_MAX).toList(), error, deliveredAt);
     }
 }

@@ -1,9 +1,10 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.Collections;

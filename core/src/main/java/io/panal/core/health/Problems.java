@@ -5,6 +5,7 @@ import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
 import io.panal.core.model.SwarmBackupState;
 import io.panal.core.route.RouteStatus;
@@ -91,17 +92,18 @@ public final class Problems {
     private static List<Problem> sorted(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
-        List<Problem> all = byId.values().stream().sorted(ORDER).toList();
-        if (all.size() <= LISTED_MAX + 1) {
+        return byId.values().stream().sorted(ORDER).toList();
+    }
+
+    /// The most severe problems, and a note that counts the others. Alerts need the whole list.
+    public static List<Problem> limited(List<Problem> all) {
+        if (all.size() <= LISTED_MAX) {
             return all;
         }
-        Condition rest = Condition.note(
-                        Kind.DAEMON,
-                        "there are more than the %d entries of this list".formatted(LISTED_MAX),
-                        "cure the first ones")
-                .withSince(all.getLast().since());
-        return Stream.concat(all.stream().limit(LISTED_MAX), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
-                .toList();
+        String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
+        Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones").withSince(all.getLast().since());
+        Stream<Problem> worst = all.stream().sorted(Comparator.comparing(Problem::severity)).limit(LISTED_MAX);
+        return Stream.concat(worst.sorted(ORDER), Stream.of(Problem.of(Problem.Subject.SWARM, rest))).toList();
     }
 
     private static List<Problem> routes(Observation seen) {

@@ -3,9 +3,11 @@ package io.panal.core.health;
 import static java.lang.System.Logger.Level.ERROR;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
+import io.panal.core.model.SentAlerts;
 import io.panal.core.text.Durations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,17 +19,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A receiver of alerts. It is a secret, because a webhook's address is its password. The secret's labels have the
-/// settings, and what the leader has sent, so that the next leader knows it.
+/// settings.
 public record Receiver(Secret secret) {
     public static final String PREFIX = "io.panal.alert.";
     /// How long a problem must last, or the time between two pings, as Docker writes durations.
     public static final String PERIOD = PREFIX + "period";
-    /// JSON of the [Open] alerts.
-    public static final String OPEN = PREFIX + "open";
-    /// Why the last message failed.
-    public static final String ERROR = PREFIX + "error";
-    /// When a message or a test last arrived. A ping or a repetition sets it only after an error.
-    public static final String DELIVERED = PREFIX + "delivered";
 
     /// The form of the messages.
     public enum Format {
@@ -52,13 +48,6 @@ public record Receiver(Secret secret) {
         }
     }
 
-    /// The problems that were sent, and whose end was not.
-    record Open(List<Problem> problems) {
-        Open {
-            problems = List.copyOf(problems);
-        }
-    }
-
     public String name() {
         return secret.spec().name();
     }
@@ -76,32 +65,24 @@ public record Receiver(Secret secret) {
         return Durations.parse(label(PERIOD)).orElse(format().defaultPeriod());
     }
 
-    /// Empty if somebody has spoilt the label; the problems are then sent again.
-    public static List<Problem> open(Map<String, String> labels) {
-        String text = labels.getOrDefault(OPEN, "");
-        try {
-            return text.isEmpty()
-                    ? List.of()
-                    : Codec.JSON
-                            .read(text.getBytes(StandardCharsets.UTF_8), Open.class)
-                            .problems();
-        } catch (Codec.Malformed _) {
-            return List.of();
-        }
+    public SentAlerts sent() {
+        return secret.alerts().orElse(SentAlerts.NONE);
     }
 
-    String label(String name) {
+    private String label(String name) {
         return secret.spec().labels().getOrDefault(name, "");
     }
 
     Optional<Problem> problem(Observation seen) {
+        if (sent().error().isEmpty()) {
+return Optional.empty();
+}
         Condition failing = Condition.warning(
                 Kind.ALERTS,
-                "alerts do not reach %s: %s".formatted(name(), label(ERROR)),
+                "alerts do not reach %s: %s".formatted(name(), sent().error()),
                 "repair the receiver, and run `panal alert test %s`".formatted(name()));
         return Optional.of(Problem.of(
                         new Problem.Subject("alert", secret.id().value(), name()),
-                        failing.withSince(seen.dated(secret.meta().updatedAt()))))
-                .filter(_ -> !label(ERROR).isEmpty());
+                        failing.withSince(seen.dated(secret.meta().updatedAt()))));
     }
 }

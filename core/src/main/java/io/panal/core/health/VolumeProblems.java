@@ -3,6 +3,7 @@ package io.panal.core.health;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Volume;
 import io.panal.core.schedule.Cron;
 import io.panal.core.volume.VolumeClaims;

@@ -3,9 +3,12 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// A file for tasks whose content users cannot read.
-public record Secret(Id<Secret> id, Meta meta, SecretSpec spec) implements Stored<Secret> {
+///
+/// @param alerts present if the secret is a receiver of alerts
+public record Secret(Id<Secret> id, Meta meta, SecretSpec spec, Optional<SentAlerts> alerts) implements Stored<Secret> {
     /// The label of a secret that contains the address of a receiver of alerts.
     public static final String ALERT_FORMAT = "io.panal.alert.format";
 
@@ -20,19 +23,38 @@ public record Secret(Id<Secret> id, Meta meta, SecretSpec spec) implements Store
         public SecretSpec {
             labels = Labels.sorted(labels);
         }
+
+        SecretSpec withLabels(Map<String, String> next) {
+            return new SecretSpec(name, next, data, driver, templating);
+        }
+    }
+
+    public Secret {
+        if (!spec.labels().containsKey(ALERT_FORMAT)) {
+            alerts = Optional.empty();
+        } else {
+            Map<String, String> labels = new TreeMap<>(spec.labels());
+            SentAlerts labelled = SentAlerts.takenFrom(labels);
+            alerts = Optional.of(alerts.orElse(labelled));
+            spec = spec.withLabels(labels);
+        }
     }
 
     public static Secret created(Id<Secret> id, SecretSpec spec) {
-        return new Secret(id, Meta.UNSTAMPED, spec);
+        return new Secret(id, Meta.UNSTAMPED, spec, Optional.empty());
     }
 
     /// Changes the labels. The content never changes.
     public Secret relabelled(Map<String, String> labels) {
-        return new Secret(id, meta, new SecretSpec(spec.name(), labels, spec.data(), spec.driver(), spec.templating()));
+        return new Secret(id, meta, spec.withLabels(labels), alerts);
+    }
+
+    public Secret withAlerts(SentAlerts next) {
+        return new Secret(id, meta, spec, Optional.of(next));
     }
 
     @Override
     public Secret stamped(Meta stamp) {
-        return new Secret(id, stamp, spec);
+        return new Secret(id, stamp, spec, alerts);
     }
 }

@@ -2,11 +2,15 @@ package io.panal.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.model.Condition;
+import io.panal.core.codec.Codec;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
+import io.panal.core.model.SentAlerts;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,8 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 class AlertPlanTest {
     private static final Node NODE = Node.admitted(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
@@ -42,8 +50,9 @@ class AlertPlanTest {
         for (int second = 0; second < seconds; second++) {
             now = now.plusSeconds(1);
             plan.next(receiver, List.of(problems), now).ifPresent(message -> {
-                if (isDown) {
-                    plan.failed("refused", now);
+                var body = new String(message.body(receiver.format(), new Id<>("s".repeat(25)), Instant.EPOCH), StandardCharsets.UTF_8);
+                if (isDown || body.length() > 2000 || body.contains("forbidden")) {
+                    plan.failed(message, new AlertPlan.Failure("refused", !isDown), now);
                     return;
                 }
                 plan.sent(message, Instant.EPOCH, now);
@@ -73,7 +82,7 @@ class AlertPlanTest {
     @Test
     void aNewLeaderSendsOnlyTheEnd() {
         during(40, DOWN);
-        receiver = receiver(plan.labels(receiver));
+        receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
         plan = new AlertPlan(receiver, now);
 
         assertThat(during(20)).isEmpty();
@@ -92,11 +101,11 @@ class AlertPlanTest {
     void aReceiverThatReturnsGetsWhatStillLasts() {
         isDown = true;
         during(100, DOWN, FULL);
-        assertThat(plan.labels(receiver)).containsEntry(Receiver.ERROR, "refused");
+        assertThat(plan.state().error()).isEqualTo("refused");
         isDown = false;
 
         assertThat(during(15, FULL)).containsExactly("+full");
-        assertThat(plan.labels(receiver)).doesNotContainKey(Receiver.ERROR);
+        assertThat(plan.state().error()).isEmpty();
     }
 
     @Test
@@ -133,5 +142,72 @@ class AlertPlanTest {
         during(40, DOWN);
         assertThat(during(40, Problem.of(DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
                 .containsExactly("-down (still so, but now only a note)");
+    }
+
+    /// So many problems of one sort, and then others.
+    private static Problem[] many(int count, Condition each, Problem... others) {
+        Stream<Problem> all = IntStream.range(0, count).mapToObj(number -> Problem.of(WAITS.object(), each.withSubject("n" + number)));
+        return Stream.concat(all, Stream.of(others)).toArray(Problem[]::new);
+    }
+
+    @Test
+    void fiftyOpenWarningsSilenceNoDeadNodeAndTheOthersAreCounted() {
+        Condition late = Condition.warning(Kind.VOLUMES, "late", "");
+        String count = "alerts leave out 550 of the warnings, because 50 are open";
+        assertThat(String.join("", during(60, many(50, late)))).isEqualTo("+late".repeat(50));
+        assertThat(during(60, many(600, late, DOWN))).containsExactly("+down+" + count);
+        assertThat(during(60, many(50, late, DOWN))).containsExactly("-" + count);
+    }
+
+    @Test
+    void allCriticalProblemsPassAlthoughNotAllAreStored() {
+        assertThat(String.join("", during(200, many(600, Condition.critical(Kind.SERVICES, "fails", "")))))
+                .isEqualTo("+fails".repeat(600));
+        assertThat(plan.state().problems()).hasSize(500);
+    }
+
+    @Test
+    void aFullListKeepsItsCriticalProblemsAndCountsTheRest() {
+        List<Problem> listed = Problems.limited(List.of(many(600, Condition.warning(Kind.VOLUMES, "late", ""), WAITS)));
+        assertThat(listed).hasSize(501).contains(WAITS);
+        assertThat(listed.getLast().cause()).contains("101 more");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"json,x", "json,\uD83D\uDE00", "slack,&", "alertmanager,\""})
+    void aReceiverOf2000CharactersGetsEveryAlertAndTheCriticalOneFirst(String format, String character) {
+        receiver = receiver(Map.of(Secret.ALERT_FORMAT, format));
+        String text = character.repeat(1000);
+        assertThat(during(60, many(20, Condition.warning(Kind.VOLUMES, text, text), DOWN))).hasSize(21).startsWith("+down");
+        assertThat(plan.state().error()).isEmpty();
+    }
+
+    @Test
+    void aRefusedProblemBlocksNeitherItsNeighbourNorLaterOnes() {
+        Condition refused = Condition.critical(Kind.SERVICES, "forbidden", "");
+        assertThat(during(60, many(1, refused, FULL))).containsExactly("+full");
+        assertThat(during(60, many(1, refused, FULL, DOWN))).containsExactly("+down");
+        assertThat(plan.state().error()).isEqualTo("refused");
+    }
+
+    @Test
+    void alertmanagerGetsAnOpenAlertEachMinute() {
+        receiver = receiver(Map.of(Secret.ALERT_FORMAT, "alertmanager"));
+        assertThat(during(160, DOWN)).containsExactly("+down", "", "");
+    }
+
+    @Test
+    void theLabelsOfThePreviousReleaseBecomeTheRecord() {
+        ObjectNode stored = (ObjectNode) Codec.JSON.tree(receiver.secret());
+        stored.remove("Alerts");
+        stored.withObject("/Spec/Labels")
+                .put("io.panal.alert.open", "{\"Problems\":[%s]}".formatted(Codec.JSON.tree(DOWN)))
+                .put("io.panal.alert.error", "refused")
+                .put("io.panal.alert.delivered", "1970-01-01T00:00:00Z");
+        Secret secret = Codec.JSON.bind(stored, Secret.class);
+        assertThat(secret.spec().labels()).containsOnlyKeys(Secret.ALERT_FORMAT);
+        assertThat(secret.alerts()).contains(new SentAlerts(List.of(DOWN), "refused", Optional.of(Instant.EPOCH)));
+        assertThat(Codec.BINARY.read(Codec.BINARY.write(secret), Secret.class)).isEqualTo(secret);
+        assertThat(secret.relabelled(Map.of()).alerts()).isEmpty();
     }
 }

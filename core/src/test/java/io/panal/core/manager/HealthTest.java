@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;

@@ -7,7 +7,7 @@ import io.panal.core.agent.LoadReport;
 import io.panal.core.api.ClusterEvents;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;

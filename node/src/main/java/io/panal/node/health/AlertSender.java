@@ -4,7 +4,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.health.AlertMessage;
 import io.panal.core.health.AlertPlan;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.health.Receiver;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
@@ -60,9 +60,13 @@ final class AlertSender {
     }
 
     private synchronized void look(Receiver receiver) throws InterruptedException {
-        Optional<AlertMessage> due = plan.next(receiver, problems.get(), uptime.elapsed());
-        if (due.isPresent()) {
-            var _ = deliver(receiver, due.get(), due.get());
+        List<Problem> listed = problems.get();
+        // Slack takes one message a second.
+        for (int count = 0; count < LOOK.toSeconds(); count++) {
+            Optional<AlertMessage> due = plan.next(receiver, listed, uptime.elapsed());
+            if (due.isEmpty() || deliver(receiver, due.get(), due.get()).isPresent()) {
+                break;
+            }
         }
         store();
     }
@@ -88,28 +92,26 @@ final class AlertSender {
             throws InterruptedException {
         byte[] body = message.body(
                 receiver.format(), role.view().cluster().orElseThrow().id(), Instant.now());
-        Optional<String> failure = Webhooks.send(receiver, body);
-        failure.ifPresentOrElse(
-                why -> plan.failed(why, uptime.elapsed()),
-                () -> plan.sent(remembered, Instant.now(), uptime.elapsed()));
-        if (failure.isPresent()
-                && !failure.get().equals(receiver.secret().spec().labels().get(Receiver.ERROR))) {
-            LOG.log(
-                    WARNING,
-                    () -> "could not send an alert receiver=%s reason=%s".formatted(receiver.name(), failure.get()));
+        Optional<AlertPlan.Failure> failure = Webhooks.send(receiver, body);
+        if (failure.isEmpty()) {
+            plan.sent(remembered, Instant.now(), uptime.elapsed());
+            return Optional.empty();
         }
-        return failure;
+        plan.failed(message, failure.get(), uptime.elapsed());
+        String reason = failure.get().reason();
+        if (!reason.equals(receiver.sent().error())) {
+            LOG.log(WARNING, () -> "could not send an alert receiver=%s reason=%s".formatted(receiver.name(), reason));
+        }
+        return Optional.of(reason);
     }
 
     /// If this fails, the next look tries again; meanwhile only another leader would send something twice.
     private void store() throws InterruptedException {
-        Optional<Receiver> stale = receiver()
-                .filter(own -> !plan.labels(own).equals(own.secret().spec().labels()));
+        Optional<Receiver> stale = receiver().filter(stored -> !stored.sent().equals(plan.state()));
         if (stale.isPresent()) {
-            Answer _ = role.submit(
-                    new Command.UpdateSecret(
-                            secret, stale.get().secret().meta().version().index(), plan.labels(stale.get())),
-                    STORE);
+            Secret stored = stale.get().secret();
+            var update = new Command.UpdateSecret(secret, stored.meta().version().index(), stored.spec().labels(), Optional.of(plan.state()));
+            Answer _ = role.submit(update, STORE);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.node.health;
 
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;

@@ -2,7 +2,7 @@ package io.panal.node.health;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
@@ -63,7 +63,7 @@ final class LeaderHealth {
 
     byte[] answer(byte[] question) {
         if (question.length == 0) {
-            return Codec.BINARY.write(new Reply(true, problems(), ""));
+            return Codec.BINARY.write(new Reply(true, Problems.limited(problems()), ""));
         }
         String name = new String(question, StandardCharsets.UTF_8);
         if (name.startsWith("/")) {

@@ -7,7 +7,7 @@ import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.api.Standing;
 import io.panal.core.health.ConditionHistory;
 import io.panal.core.health.LostLeader;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.member.Candidacy;

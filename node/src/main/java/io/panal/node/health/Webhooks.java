@@ -1,6 +1,7 @@
 package io.panal.node.health;
 
 import io.panal.core.codec.Release;
+import io.panal.core.health.AlertPlan.Failure;
 import io.panal.core.health.Receiver;
 import io.panal.images.outside.Outside;
 import io.panal.images.outside.SettingsException;
@@ -15,42 +16,50 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /// Sends one request to a receiver, by this host's proxies and authorities.
 final class Webhooks {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// These statuses say nothing about the message.
+    private static final List<Integer> BUSY = List.of(429, 502, 503, 504);
 
     private Webhooks() {}
 
     /// @param body JSON; if it is empty, the request is a GET
     /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than the
     ///   host
-    static Optional<String> send(Receiver receiver, byte[] body) throws InterruptedException {
+    static Optional<Failure> send(Receiver receiver, byte[] body) throws InterruptedException {
         HttpRequest request;
         try {
             request = request(receiver, body);
         } catch (IllegalArgumentException malformed) {
-            return Optional.of("its secret contains no address that begins with http:// or https://");
+            return unreached("its secret contains no address that begins with http:// or https://");
         }
         String host = request.uri().getHost();
         try (var client = new WebClient(Outside.ofProcess(), TIMEOUT)) {
             HttpResponse<InputStream> response = client.send(
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();
-            return Optional.of("%s answers with status %d".formatted(host, response.statusCode()))
-                    .filter(_ -> response.statusCode() / 100 != 2);
+int status = response.statusCode();
+var failure = new Failure("%s answers with status %d".formatted(host, status), !BUSY.contains(status));
+return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
-            return Optional.of("%s does not answer within %d s".formatted(host, TIMEOUT.toSeconds()));
+            return unreached("%s does not answer within %d s".formatted(host, TIMEOUT.toSeconds()));
         } catch (SettingsException refused) {
-            return Optional.of(String.valueOf(refused.getMessage()));
+            return unreached(String.valueOf(refused.getMessage()));
         } catch (ConnectException _) {
-            return Optional.of("the leader cannot connect to " + host
+            return unreached("the leader cannot connect to " + host
                     + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
         } catch (IOException | RuntimeException broken) {
             // Its words may quote the server, and the server the request. No receiver may end the daemon.
-            return Optional.of("the connection to %s, or to its proxy, has failed".formatted(host));
+            return unreached("the connection to %s, or to its proxy, has failed".formatted(host));
         }
+    }
+
+    private static Optional<Failure> unreached(String reason) {
+        return Optional.of(new Failure(reason, false));
     }
 
     private static HttpRequest request(Receiver receiver, byte[] body) {

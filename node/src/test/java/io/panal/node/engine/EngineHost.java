@@ -15,7 +15,7 @@ import io.panal.containers.store.Containerd;
 import io.panal.containers.store.ContainerdProcess;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.TaskImage;
-import io.panal.core.health.Problem;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.ClientLimits;

@@ -13,6 +13,7 @@ import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
+import io.panal.core.model.SentAlerts;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.SwarmBackupState;
@@ -176,8 +177,14 @@ public sealed interface Command {
 
     record CreateSecret(Id<Secret> id, Secret.SecretSpec spec) implements Command {}
 
-    /// Changes only the labels.
-    record UpdateSecret(Id<Secret> id, long version, Map<String, String> labels) implements Command {}
+    /// Never changes the content.
+    ///
+    /// @param alerts only from the leader itself; empty keeps the stored ones
+    record UpdateSecret(Id<Secret> id, long version, Map<String, String> labels, Optional<SentAlerts> alerts) implements Command {
+        public UpdateSecret(Id<Secret> id, long version, Map<String, String> labels) {
+            this(id, version, labels, Optional.empty());
+        }
+    }
 
     record RemoveSecret(Id<Secret> id) implements Command {}
 

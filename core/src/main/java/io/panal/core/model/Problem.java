@@ -1,10 +1,8 @@
-package io.panal.core.health;
+package io.panal.core.model;
 
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Node;
-import io.panal.core.model.Service;
+import io.panal.core.text.Printable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -38,7 +36,7 @@ public record Problem(
                     node.hostname().isEmpty() ? node.id().value() : node.hostname());
         }
 
-        static Subject of(Service service) {
+        public static Subject of(Service service) {
             return new Subject("service", service.id().value(), service.spec().name());
         }
 
@@ -55,7 +53,7 @@ public record Problem(
         Objects.requireNonNull(since, "a problem needs a time");
     }
 
-    static Problem of(Subject object, Condition what) {
+    public static Problem of(Subject object, Condition what) {
         String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
         return new Problem(
                 owner + "/" + what.key(),
@@ -69,15 +67,20 @@ public record Problem(
     }
 
     /// A node's own condition, whose cause lacks its name.
-    static Problem reportedBy(Subject node, Condition what) {
+    public static Problem reportedBy(Subject node, Condition what) {
         return of(node, what.withCause("node %s: %s".formatted(node.name(), what.cause())));
     }
 
-    Problem withCause(String other) {
+    public Problem shortened(int characters) {
+        String briefCause = Printable.line(cause, characters);
+        return new Problem(id, kind, severity, object, since, briefCause, Printable.line(cure, characters), follows);
+    }
+
+    public Problem withCause(String other) {
         return new Problem(id, kind, severity, object, since, other, cure, follows);
     }
 
-    Problem following(Optional<Node> node) {
+    public Problem following(Optional<Node> node) {
         return new Problem(
                 id,
                 kind,
