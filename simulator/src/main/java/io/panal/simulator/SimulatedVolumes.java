@@ -151,6 +151,11 @@ final class SimulatedVolumes {
             Optional<VolumeReports.News> news =
                     order.role() instanceof VolumeOrder.Receive receive ? receive(order, receive) : follow(order);
             news.ifPresent(own -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), own)));
+            if (order.role() instanceof VolumeOrder.Own owner
+                    && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
+                backUp(order.name(), owner)
+                        .ifPresent(end -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), end)));
+            }
         }
         if (!reports.equals(told)) {
             told = reports;
@@ -218,6 +223,23 @@ final class SimulatedVolumes {
             }
         }
         return follow(order);
+    }
+
+    /// Makes or checks a backup, if one is ordered.
+    private Optional<VolumeReports.News> backUp(String name, VolumeOrder.Own order) {
+        String run = order.backup()
+                .map(VolumeOrder.Backup::run)
+                .or(() -> order.check().map(VolumeOrder.Check::run))
+                .orElse("");
+        if (!run.isEmpty() && jobs.putIfAbsent(name + run, Optional.empty()) == null) {
+            later(
+                    world.between(300, 3000).multipliedBy(machine.slowness()),
+                    () -> invariants
+                            .repository()
+                            .result(name, run, order, world)
+                            .ifPresent(end -> jobs.put(name + run, Optional.of(end))));
+        }
+        return jobs.getOrDefault(name + run, Optional.empty());
     }
 
     private Optional<VolumeReports.News> receive(VolumeOrder order, VolumeOrder.Receive receive) {

@@ -20,12 +20,17 @@ final class VolumeInvariants {
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
     private final Set<String> shared = new TreeSet<>();
+    private final SimulatedRepository repository = new SimulatedRepository();
 
     /// @param number how many times the volume has begun empty, including this time
     record Data(String volume, int number) {}
 
     void add(Id<Node> node, SimulatedVolumes disk) {
         disks.put(node, disk);
+    }
+
+    SimulatedRepository repository() {
+        return repository;
     }
 
     SimulatedVolumes diskOf(Id<Node> node) {

@@ -2,14 +2,11 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.model.Secret;
 import io.panal.core.model.Task;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -205,11 +202,7 @@ class PinnedVolumesTest {
 
     @Test
     void aScheduledBackupThatFellDueWhileItsNodeWasDownIsMadeUpFor() {
-        user.ask(new Command.CreateSecret(
-                new Id<>("secret"),
-                Codec.JSON.read(
-                        "{\"Name\": \"s3\", \"Data\": \"eA==\"}".getBytes(StandardCharsets.UTF_8),
-                        Secret.SecretSpec.class)));
+        user.createRepository();
         deploy("db", 1, "rows,io.panal.backup.schedule=10 0 * * *,io.panal.backup.to=s3");
         SimulatedMachine owner = user.ownerOf("rows");
         swarm.crash(owner);
@@ -219,7 +212,7 @@ class PinnedVolumesTest {
         swarm.restart(owner);
         swarm.world().advance(Duration.ofSeconds(10));
 
-        assertThat(user.volume("rows").backups().current()).isPresent();
+        assertThat(user.volume("rows").backups().lastGood()).isPresent();
         assertThat(user.ask(new Command.RemoveSecret(new Id<>("secret"))).toString())
                 .contains("in use by the following service: db");
     }

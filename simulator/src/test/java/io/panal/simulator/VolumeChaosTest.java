@@ -8,6 +8,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
+import io.panal.simulator.SimulatedRepository.Behaviour;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,10 +16,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Volumes move and nodes are drained while everything fails. [VolumeInvariants] checks each row that a task writes.
+/// Volumes move and are backed up, and nodes are drained, while everything fails.
+/// [VolumeInvariants] checks each row that a task writes.
 class VolumeChaosTest {
     private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
     private static final String DRAIN = ",io.panal.volume.move=drain";
+    private static final String SAVED = ",io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *";
     private static final String SHARED = "files" + DRAIN + ",io.panal.volume.writers=many";
 
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
@@ -58,13 +61,19 @@ class VolumeChaosTest {
 
         private List<ServiceSpec> specs(String image) {
             return List.of(
-                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN, SHARED),
+                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN + SAVED, SHARED),
                     VolumeUser.spec("indexer", image, 1, "", SHARED),
-                    VolumeUser.spec("shards", image, 2, "", "shard-{{.Task.Slot}}"));
+                    VolumeUser.spec(
+                            "shards",
+                            image,
+                            2,
+                            "",
+                            "shard-{{.Task.Slot}}" + SAVED + ",io.panal.backup.verify=*/2 * * * *"));
         }
 
         /// @return how often volumes have changed their owner
         long run() {
+            user.createRepository();
             specs("db:0").forEach(spec -> user.ask(user.deploy(spec)));
             swarm.log().calm(false);
             for (int step = 0; step < 40; step++) {
@@ -74,6 +83,12 @@ class VolumeChaosTest {
                 world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 25_000 : 4_000)));
             }
             calmDown();
+            BackupInvariant.check(swarm);
+            repository().behave(Behaviour.WORKS);
+            int before = repository().snapshots().size();
+            world.advance(Duration.ofSeconds(70));
+            assertThat(repository().snapshots().stream().skip(before).map(SimulatedRepository.Snapshot::volume))
+                    .containsAll(VOLUMES);
             long rows = swarm.volumeInvariants().rows();
             world.advance(Duration.ofSeconds(1));
 
@@ -86,6 +101,10 @@ class VolumeChaosTest {
             return swarm.view().volumes().all().stream()
                     .mapToLong(volume -> volume.home().epoch() - 1)
                     .sum();
+        }
+
+        private SimulatedRepository repository() {
+            return swarm.volumeInvariants().repository();
         }
 
         private void calmDown() {
@@ -123,6 +142,8 @@ class VolumeChaosTest {
                             .filter(_ -> volume.startsWith("shard"))
                             .map(user::forget)
                             .ifPresent(this::ask);
+                case 11 ->
+                    ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
                 default -> ask(user.move(volume, any(swarm.machines())));
             }
         }
@@ -135,6 +156,7 @@ class VolumeChaosTest {
         }
 
         private void befall() {
+            repository().behave(chance.nextInt(5) == 0 ? Behaviour.FAILS : Behaviour.WORKS);
             switch (chance.nextInt(8)) {
                 case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
                 case 2 -> swarm.restart(any(swarm.machines()));

@@ -1,11 +1,15 @@
 package io.panal.simulator;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// A user of a simulated swarm who runs services with volumes.
@@ -112,5 +117,16 @@ record VolumeUser(SimulatedSwarm swarm) {
                                 .hostname()
                         : task.status().err())
                 .toList();
+    }
+
+    /// Creates the secret `s3`.
+    void createRepository() {
+        var spec = new Secret.SecretSpec("s3", Map.of(), "eA==", Optional.empty(), Optional.empty());
+        ask(new Command.CreateSecret(new Id<>("secret"), spec));
+    }
+
+    List<Problem> problems() {
+        return Problems.of(new Observation(
+                swarm.view(), swarm.machines().getFirst().id(), swarm.world().now(), Duration.ZERO));
     }
 }

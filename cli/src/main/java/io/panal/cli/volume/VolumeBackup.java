@@ -49,8 +49,7 @@ final class VolumeBackup {
 
     static Subcommand command() {
         return new Subcommand.Leaf(
-                USAGE,
-                (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments));
+                USAGE, (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments));
     }
 
     static Subcommand verify() {
@@ -95,7 +94,9 @@ final class VolumeBackup {
 
     private int backUp(Arguments arguments) throws CommandFailure, IOException {
         boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
-        run(RequestPath.of(VolumeCommands.PATH, name, "/backup").with("repository", arguments.text("to")).with("acceptSize", Boolean.toString(arguments.isOn("accept-size"))));
+        run(RequestPath.of(VolumeCommands.PATH, name, "/backup")
+                .with("repository", arguments.text("to"))
+                .with("acceptSize", Boolean.toString(arguments.isOn("accept-size"))));
         if (isFirst) {
             session.err()
                     .println(

@@ -59,7 +59,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param author the swarm's name in its snapshots
     /// @param keep as in [io.panal.core.volume.VolumeSettings]
     /// @param plausibleBytes if a volume has shrunk from this size, the run deletes no snapshot of any volume
-    public record Backup(String run, String repository, String author, Map<String, Integer> keep, long plausibleBytes) {}
+    public record Backup(
+            String run, String repository, String author, Map<String, Integer> keep, long plausibleBytes) {}
 
     /// A backup to restore beside the volume, and to try. Volumes with the same run are tried together.
     ///

@@ -91,7 +91,7 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
     public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements News {
         public Saved {
             snapshot = cut(snapshot);
-warning = cut(warning);
+            warning = cut(warning);
         }
     }
 

@@ -125,7 +125,9 @@ public final class ClusterApi {
                                 Lookup.node(view, query.text("node")).id(),
                                 query.isSet("force")));
             case VOLUME_BACKUP ->
-                PinnedVolumeCalls.submit(name, new VolumeRequest.BackUp(freshName.get(), query.text("repository"), query.isSet("acceptSize")));
+                PinnedVolumeCalls.submit(
+                        name,
+                        new VolumeRequest.BackUp(freshName.get(), query.text("repository"), query.isSet("acceptSize")));
             case VOLUME_VERIFY ->
                 PinnedVolumeCalls.submit(
                         name,

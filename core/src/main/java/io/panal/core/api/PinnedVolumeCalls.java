@@ -138,7 +138,7 @@ final class PinnedVolumeCalls {
                 .objectNode()
                 .put("ID", outcome.id())
                 .put("Error", outcome.error())
-.put("IsCancelled", outcome.ending() == Volume.Ending.CANCELLED)
+                .put("IsCancelled", outcome.ending() == Volume.Ending.CANCELLED)
                 .put(
                         "IsNearlyEmpty",
                         outcome.size().filter(Volume.Size::isNearlyNothing).isPresent())

@@ -2,9 +2,9 @@ package io.panal.core.health;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.text.Printable;
@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -76,7 +75,8 @@ public record AlertMessage(
     }
 
     private AlertMessage shortened(int characters) {
-        UnaryOperator<List<Problem>> cut = all -> all.stream().map(problem -> problem.shortened(characters)).toList();
+        UnaryOperator<List<Problem>> cut = all ->
+                all.stream().map(problem -> problem.shortened(characters)).toList();
         return new AlertMessage(cut.apply(firing), cut.apply(resolved), cut.apply(lasting), consequences);
     }
 
@@ -121,7 +121,8 @@ public record AlertMessage(
 
     private String summary(Problem problem) {
         List<String> affected = affected(problem);
-        return problem.cause() + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.some(affected), 200)));
+        return problem.cause()
+                + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.some(affected), 200)));
     }
 
     private String text(Id<Cluster> swarm) {

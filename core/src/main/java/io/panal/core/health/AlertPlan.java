@@ -1,13 +1,11 @@
 package io.panal.core.health;
 
-import io.panal.core.codec.Codec;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Problem;
 import io.panal.core.model.SentAlerts;
 import io.panal.core.text.Printable;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +52,7 @@ public final class AlertPlan {
 
     /// Why a message has not arrived.
     ///
-    /// @param isRefusal whether the receiver has read it, so that another message may pass
+    /// @param isRefusal whether its content may be the reason, so that another message may pass
     public record Failure(String reason, boolean isRefusal) {}
 
     public AlertPlan(Receiver receiver, Duration now) {
@@ -85,15 +83,19 @@ public final class AlertPlan {
         Stream<Problem> fresh = causes.stream()
                 .filter(problem -> !open.containsKey(problem.id())
                         && now.minus(firstSeen.getOrDefault(problem.id(), now)).compareTo(receiver.period()) >= 0);
-        List<Problem> consequences = real.stream().filter(problem -> !problem.follows().isEmpty()).toList();
+        List<Problem> consequences =
+                real.stream().filter(problem -> !problem.follows().isEmpty()).toList();
         List<AlertMessage> due = new ArrayList<>();
-        for (Problem problem : Stream.concat(worse.stream(), fresh).sorted(Comparator.comparing(Problem::severity)).toList()) {
+        for (Problem problem : Stream.concat(worse.stream(), fresh)
+                .sorted(Comparator.comparing(Problem::severity))
+                .toList()) {
             List<Problem> replaced = Stream.ofNullable(open.get(problem.id())).toList();
             due.add(new AlertMessage(List.of(problem), List.of(), replaced, consequences));
         }
         List<AlertMessage> repetitions = new ArrayList<>();
         for (Problem problem : open.values()) {
-            Duration seenAt = lastSeen.getOrDefault(problem.id(), began.plus(SETTLING).minus(QUIET));
+            Duration seenAt =
+                    lastSeen.getOrDefault(problem.id(), began.plus(SETTLING).minus(QUIET));
             Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPETITION)));
             if (now.minus(seenAt).compareTo(QUIET) >= 0) {
                 due.add(new AlertMessage(List.of(), List.of(asEnded(problem, problems)), List.of(), consequences));
@@ -111,7 +113,8 @@ public final class AlertPlan {
     /// @param parts each about one problem
     private Optional<AlertMessage> packed(List<AlertMessage> parts, Receiver.Format format) {
         refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::id).collect(Collectors.toCollection(TreeSet::new)));
-        List<AlertMessage> untried = parts.stream().filter(part -> !refusedAt.containsKey(id(part))).toList();
+        List<AlertMessage> untried =
+                parts.stream().filter(part -> !refusedAt.containsKey(id(part))).toList();
         if (untried.isEmpty()) {
             return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(id(part), began)));
         }
@@ -130,7 +133,8 @@ public final class AlertPlan {
     private List<Problem> limited(List<Problem> causes) {
         Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
         long warnings = open.values().stream()
-                .filter(problem -> problem.severity() == Severity.WARNING && !problem.id().equals(rest.id()))
+                .filter(problem ->
+                        problem.severity() == Severity.WARNING && !problem.id().equals(rest.id()))
                 .count();
         List<Problem> kept = new ArrayList<>();
         for (Problem problem : causes) {
@@ -143,7 +147,8 @@ public final class AlertPlan {
         }
         int leftOut = causes.size() - kept.size();
         if (leftOut > 0) {
-            kept.add(rest.withCause("alerts leave out %d of the warnings, because %d are open".formatted(leftOut, WARNINGS_MAX)));
+            kept.add(rest.withCause(
+                    "alerts leave out %d of the warnings, because %d are open".formatted(leftOut, WARNINGS_MAX)));
         }
         return kept;
     }
@@ -194,7 +199,8 @@ public final class AlertPlan {
             if (problem.kind() == Kind.NODES) {
                 // The conditions of a node that is away are unknown, not cured.
                 open.values().stream()
-                        .filter(sent -> sent.object().id().equals(problem.object().id()))
+                        .filter(sent ->
+                                sent.object().id().equals(problem.object().id()))
                         .forEach(sent -> lastSeen.put(sent.id(), now));
             }
         }
@@ -202,7 +208,9 @@ public final class AlertPlan {
             firstSeen.putIfAbsent(problem.id(), now);
             lastSeen.put(problem.id(), now);
         }
-        lastSeen.entrySet().removeIf(seen -> !open.containsKey(seen.getKey()) && now.minus(seen.getValue()).compareTo(QUIET) >= 0);
+        lastSeen.entrySet()
+                .removeIf(seen -> !open.containsKey(seen.getKey())
+                        && now.minus(seen.getValue()).compareTo(QUIET) >= 0);
         firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 

@@ -1,7 +1,7 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;

@@ -1,9 +1,9 @@
 package io.panal.core.health;
 
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
@@ -11,7 +11,6 @@ import io.panal.core.model.SwarmBackupState;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
 import io.panal.core.volume.StateBackupSchedule;
-import io.panal.core.volume.VolumeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -101,9 +100,12 @@ public final class Problems {
             return all;
         }
         String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
-        Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones").withSince(all.getLast().since());
-        Stream<Problem> worst = all.stream().sorted(Comparator.comparing(Problem::severity)).limit(LISTED_MAX);
-        return Stream.concat(worst.sorted(ORDER), Stream.of(Problem.of(Problem.Subject.SWARM, rest))).toList();
+        Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones")
+                .withSince(all.getLast().since());
+        Stream<Problem> worst =
+                all.stream().sorted(Comparator.comparing(Problem::severity)).limit(LISTED_MAX);
+        return Stream.concat(worst.sorted(ORDER), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
+                .toList();
     }
 
     private static List<Problem> routes(Observation seen) {
@@ -141,7 +143,9 @@ public final class Problems {
     private static List<Problem> swarm(Cluster cluster, Observation seen) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        stateBackup(cluster, seen).ifPresent(cause -> found.add(Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
+        stateBackup(cluster, seen)
+                .ifPresent(cause -> found.add(
+                        Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
         cluster.authority()
                 .rotation()
                 .filter(_ -> seen.hasLasted(changed, Duration.ofMinutes(2)))
@@ -164,7 +168,8 @@ public final class Problems {
     private static Optional<String> stateBackup(Cluster cluster, Observation seen) {
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
         if (last.isPresent() && !last.get().error().isEmpty()) {
-            return Optional.of("the last backup of the swarm failed: " + last.get().error());
+            return Optional.of(
+                    "the last backup of the swarm failed: " + last.get().error());
         }
         return StateBackupSchedule.dueSince(seen.view(), seen.now())
                 .filter(seen::isOverdue)

@@ -1,10 +1,7 @@
 package io.panal.core.health;
 
-import static java.lang.System.Logger.Level.ERROR;
-
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
 import io.panal.core.model.SentAlerts;
@@ -12,9 +9,7 @@ import io.panal.core.text.Durations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -75,14 +70,14 @@ public record Receiver(Secret secret) {
 
     Optional<Problem> problem(Observation seen) {
         if (sent().error().isEmpty()) {
-return Optional.empty();
-}
+            return Optional.empty();
+        }
         Condition failing = Condition.warning(
                 Kind.ALERTS,
                 "alerts do not reach %s: %s".formatted(name(), sent().error()),
                 "repair the receiver, and run `panal alert test %s`".formatted(name()));
         return Optional.of(Problem.of(
-                        new Problem.Subject("alert", secret.id().value(), name()),
-                        failing.withSince(seen.dated(secret.meta().updatedAt()))));
+                new Problem.Subject("alert", secret.id().value(), name()),
+                failing.withSince(seen.dated(secret.meta().updatedAt()))));
     }
 }

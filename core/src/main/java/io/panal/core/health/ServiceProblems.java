@@ -2,9 +2,9 @@ package io.panal.core.health;
 
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;

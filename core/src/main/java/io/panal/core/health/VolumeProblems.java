@@ -1,7 +1,7 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Volume;
@@ -115,8 +115,7 @@ final class VolumeProblems {
         }
         return volume.transfers()
                 .last()
-                .filter(last -> last.isFailed()
-                        && !seen.hasLasted(last.at(), REMEMBERED))
+                .filter(last -> last.isFailed() && !seen.hasLasted(last.at(), REMEMBERED))
                 .map(last -> warning(
                         "transfer",
                         last.at(),
@@ -126,7 +125,8 @@ final class VolumeProblems {
 
     private Optional<Condition> backup() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
-        Optional<Instant> overdue = volume.backups().settledUntil().flatMap(_ -> overdue(VolumeSettings.backupDueAt(volume), false));
+        Optional<Instant> overdue =
+                volume.backups().settledUntil().flatMap(_ -> overdue(VolumeSettings.backupDueAt(volume), false));
         if (failed.isEmpty() && overdue.isEmpty()) {
             return Optional.empty();
         }
@@ -167,8 +167,11 @@ final class VolumeProblems {
         String cause = "%s has %d bytes".formatted(backup, small.get().bytes());
         String cure = "check that its service keeps its data where the volume is mounted";
         if (small.get().formerBytes() > 0) {
-            cause += " instead of %d, so all older ones stay".formatted(small.get().formerBytes());
-            cure += "; `panal volume snapshots %1$s` lists them. If the size is right, run `panal volume backup --accept-size %1$s`".formatted(volume.name());
+            cause += " instead of %d, so all older ones stay"
+                    .formatted(small.get().formerBytes());
+            cure +=
+                    "; `panal volume snapshots %1$s` lists them. If the size is right, run `panal volume backup --accept-size %1$s`"
+                            .formatted(volume.name());
         }
         return Optional.of(warning("size", good.at(), cause, cure));
     }

@@ -1,7 +1,7 @@
 package io.panal.core.model;
 
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Arrays;
@@ -35,7 +35,13 @@ public record Cluster(
         spec = spec.withLabels(labels);
     }
 
-    public Cluster(Id<Cluster> id, Meta meta, ClusterSpec spec, Authority authority, Addressing addressing, Optional<String> unlockKey) {
+    public Cluster(
+            Id<Cluster> id,
+            Meta meta,
+            ClusterSpec spec,
+            Authority authority,
+            Addressing addressing,
+            Optional<String> unlockKey) {
         this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE);
     }
 
@@ -48,7 +54,6 @@ public record Cluster(
     public Cluster withBackups(SwarmBackupState next) {
         return new Cluster(id, meta, spec, authority, addressing, unlockKey, next);
     }
-
 
     public Cluster respecified(ClusterSpec next) {
         return new Cluster(id, meta, next, authority, addressing, unlockKey, backups);

@@ -23,11 +23,13 @@ public record SentAlerts(List<Problem> problems, String error, Optional<Instant>
 
     /// Removes the state of release 0.2.0 from these labels. If somebody has spoilt it, the problems are sent again.
     static SentAlerts takenFrom(Map<String, String> labels) {
-        byte[] open = Objects.toString(labels.remove("io.panal.alert.open"), "{}").getBytes(StandardCharsets.UTF_8);
+        byte[] open =
+                Objects.toString(labels.remove("io.panal.alert.open"), "{}").getBytes(StandardCharsets.UTF_8);
         String error = Objects.toString(labels.remove("io.panal.alert.error"), "");
         Optional<String> time = Optional.ofNullable(labels.remove("io.panal.alert.delivered"));
         try {
-            List<Problem> problems = Codec.JSON.readLimited(open, SentAlerts.class).problems();
+            List<Problem> problems =
+                    Codec.JSON.readLimited(open, SentAlerts.class).problems();
             return new SentAlerts(problems, error, time.map(Instant::parse));
         } catch (Codec.Malformed | DateTimeParseException _) {
             return new SentAlerts(List.of(), error, Optional.empty());

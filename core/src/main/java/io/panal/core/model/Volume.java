@@ -197,12 +197,8 @@ public record Volume(
             Optional<Outcome> lastGood,
             Optional<Instant> settledUntil,
             Optional<Checks> checks) {
-        static final Backups NONE = new Backups(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        static final Backups NONE =
+                new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
         public Backups running(Run run) {
             return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
@@ -265,7 +261,13 @@ public record Volume(
     /// @param repository the secret with the repository's address and password
     /// @param origin the volume for which it was asked, whose labels apply to companions without their own
     /// @param acceptsSize whether the user has said that its size is right, however small
-    public record Run(String id, Id<Secret> repository, Instant startedAt, String origin, Optional<Check> check, boolean acceptsSize) {}
+    public record Run(
+            String id,
+            Id<Secret> repository,
+            Instant startedAt,
+            String origin,
+            Optional<Check> check,
+            boolean acceptsSize) {}
 
     /// @param command for `sh -c` in the service's container; empty for its health check
     public record Check(String snapshot, String command) {}

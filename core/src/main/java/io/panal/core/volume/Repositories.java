@@ -32,7 +32,6 @@ public final class Repositories {
     /// The path of the swarm's state and its built images.
     public static final String STATE = "state";
 
-
     private Repositories() {}
 
     public static String pathOf(String volume) {
@@ -75,7 +74,7 @@ public final class Repositories {
     /// a number, because the original may still run.
     public static String author(Cluster cluster) {
         String author = cluster.backups().author();
-return author.isEmpty() ? cluster.id().value() : author;
+        return author.isEmpty() ? cluster.id().value() : author;
     }
 
     /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. One without an author

@@ -29,7 +29,8 @@ public final class StateBackupSchedule {
     public static Map<String, String> labels(View view) {
         Map<String, String> labels = new TreeMap<>();
         view.cluster().ifPresent(cluster -> labels.putAll(cluster.spec().labels()));
-        labels.keySet().retainAll(SETTINGS.stream().map(VolumeSettings.BACKUP::concat).toList());
+        labels.keySet()
+                .retainAll(SETTINGS.stream().map(VolumeSettings.BACKUP::concat).toList());
         return labels;
     }
 

@@ -3,8 +3,8 @@ package io.panal.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -50,7 +50,9 @@ class AlertPlanTest {
         for (int second = 0; second < seconds; second++) {
             now = now.plusSeconds(1);
             plan.next(receiver, List.of(problems), now).ifPresent(message -> {
-                var body = new String(message.body(receiver.format(), new Id<>("s".repeat(25)), Instant.EPOCH), StandardCharsets.UTF_8);
+                var body = new String(
+                        message.body(receiver.format(), new Id<>("s".repeat(25)), Instant.EPOCH),
+                        StandardCharsets.UTF_8);
                 if (isDown || body.length() > 2000 || body.contains("forbidden")) {
                     plan.failed(message, new AlertPlan.Failure("refused", !isDown), now);
                     return;
@@ -146,7 +148,8 @@ class AlertPlanTest {
 
     /// So many problems of one sort, and then others.
     private static Problem[] many(int count, Condition each, Problem... others) {
-        Stream<Problem> all = IntStream.range(0, count).mapToObj(number -> Problem.of(WAITS.object(), each.withSubject("n" + number)));
+        Stream<Problem> all = IntStream.range(0, count)
+                .mapToObj(number -> Problem.of(WAITS.object(), each.withSubject("n" + number)));
         return Stream.concat(all, Stream.of(others)).toArray(Problem[]::new);
     }
 
@@ -178,7 +181,9 @@ class AlertPlanTest {
     void aReceiverOf2000CharactersGetsEveryAlertAndTheCriticalOneFirst(String format, String character) {
         receiver = receiver(Map.of(Secret.ALERT_FORMAT, format));
         String text = character.repeat(1000);
-        assertThat(during(60, many(20, Condition.warning(Kind.VOLUMES, text, text), DOWN))).hasSize(21).startsWith("+down");
+        assertThat(during(60, many(20, Condition.warning(Kind.VOLUMES, text, text), DOWN)))
+                .hasSize(21)
+                .startsWith("+down");
         assertThat(plan.state().error()).isEmpty();
     }
 

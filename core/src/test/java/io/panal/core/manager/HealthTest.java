@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
-import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
@@ -13,6 +12,7 @@ import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;

@@ -4,11 +4,11 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.health.AlertMessage;
 import io.panal.core.health.AlertPlan;
-import io.panal.core.model.Problem;
 import io.panal.core.health.Receiver;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.node.manager.ManagerRole;
@@ -110,7 +110,8 @@ final class AlertSender {
         Optional<Receiver> stale = receiver().filter(stored -> !stored.sent().equals(plan.state()));
         if (stale.isPresent()) {
             Secret stored = stale.get().secret();
-            var update = new Command.UpdateSecret(secret, stored.meta().version().index(), stored.spec().labels(), Optional.of(plan.state()));
+            var update = new Command.UpdateSecret(
+                    secret, stored.meta().version().index(), stored.spec().labels(), Optional.of(plan.state()));
             Answer _ = role.submit(update, STORE);
         }
     }

@@ -1,8 +1,8 @@
 package io.panal.node.health;
 
-import io.panal.core.model.Problem;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
 import java.io.IOException;
 import java.util.List;

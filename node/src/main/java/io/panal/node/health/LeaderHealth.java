@@ -2,10 +2,10 @@ package io.panal.node.health;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
-import io.panal.core.model.Problem;
 import io.panal.core.health.Problems;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;

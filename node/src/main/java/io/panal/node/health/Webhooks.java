@@ -42,9 +42,9 @@ final class Webhooks {
             HttpResponse<InputStream> response = client.send(
                     request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
             response.body().close();
-int status = response.statusCode();
-var failure = new Failure("%s answers with status %d".formatted(host, status), !BUSY.contains(status));
-return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
+            int status = response.statusCode();
+            var failure = new Failure("%s answers with status %d".formatted(host, status), !BUSY.contains(status));
+            return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
             return unreached("%s does not answer within %d s".formatted(host, TIMEOUT.toSeconds()));
         } catch (SettingsException refused) {
@@ -54,7 +54,7 @@ return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
                     + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
         } catch (IOException | RuntimeException broken) {
             // Its words may quote the server, and the server the request. No receiver may end the daemon.
-            return unreached("the connection to %s, or to its proxy, has failed".formatted(host));
+            return Optional.of(new Failure("the connection to %s, or to its proxy, has failed".formatted(host), true));
         }
     }
 

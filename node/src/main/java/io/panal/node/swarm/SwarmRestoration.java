@@ -20,9 +20,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// `panal swarm restore`: makes this node the only manager of a swarm with a saved state.
 ///

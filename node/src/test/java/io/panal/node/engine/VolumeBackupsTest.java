@@ -211,7 +211,9 @@ class VolumeBackupsTest extends OnOneEngine {
             Files.write(data.resolve("rows"), new byte[20]);
             long plausibleBytes = name.equals("shrunken") ? 500_000_000 : 20;
             parts.add(new VolumeBackups.Part(
-                    data, settings, new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes)));
+                    data,
+                    settings,
+                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes)));
         }
         backups.backUp(parts);
         backups.backUp(parts);

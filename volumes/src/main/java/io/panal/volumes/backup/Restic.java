@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,7 +41,7 @@ public final class Restic implements Closeable {
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
     private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
-    private static final String RENAME_HOST = "echo $0 >/proc/sys/kernel/hostname && exec \"$@\"";
+    private static final String RENAME_HOST = "hostname $0 && exec \"$@\"";
     private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
     private final Repository repository;
@@ -329,11 +328,14 @@ public final class Restic implements Closeable {
     }
 
     /// `restic unlock` removes a lock of its [#lockHost] whose process is gone, and any lock that nobody has renewed
-    /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's; only one swarm writes
-    /// to a repository.
+    /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's.
+    /// Only one swarm writes to a repository.
     private void removeEndedLocks() throws IOException, InterruptedException {
-        for (String id : runWatched(List.of("list", "locks", "--no-lock")).lines().toList()) {
-            if (!PANALS_LOCK.matcher(runWatched(List.of("cat", "lock", "--no-lock", id))).find()) {
+        for (String id :
+                runWatched(List.of("list", "locks", "--no-lock")).lines().toList()) {
+            if (!PANALS_LOCK
+                    .matcher(runWatched(List.of("cat", "lock", "--no-lock", id)))
+                    .find()) {
                 return;
             }
         }

@@ -20,7 +20,9 @@ enum ResticFailure {
     FULL(
             "no space left on device|quota exceeded|SSH_FX_NO_SPACE",
             "or this node's disk is full: free some space, and try again"),
-    LOCKED("repository is already locked", "is locked by another restic: wait for its end; if it no longer runs, remove its lock with restic unlock"),
+    LOCKED(
+            "repository is already locked",
+            "is locked by another restic: wait for its end; if it no longer runs, remove its lock with restic unlock"),
     MISSING(
             "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
             "does not exist: check RESTIC_REPOSITORY. It exists after the first backup; a directory only on the node that made it, which --node names"),

@@ -94,7 +94,10 @@ final class BackupJobs {
                     .toList());
             for (int at = 0; at < orders.size(); at++) {
                 Saved result = results.get(at);
-saved.put(orders.get(at).name(), new VolumeReports.Saved(id, result.snapshot(), result.notice(), Optional.of(result.sizeBytes())));
+                saved.put(
+                        orders.get(at).name(),
+                        new VolumeReports.Saved(
+                                id, result.snapshot(), result.notice(), Optional.of(result.sizeBytes())));
             }
         } else {
             restores.verify(checks);

@@ -47,7 +47,9 @@ class ResticLocksTest {
     }
 
     private void shell(String script) throws Exception {
-        var shell = new ProcessBuilder("sh", "-ec", script).directory(place.toFile()).inheritIO();
+        var shell = new ProcessBuilder("sh", "-ec", script)
+                .directory(place.toFile())
+                .inheritIO();
         shell.environment().putAll(Map.of("RESTIC_REPOSITORY", "repository", "RESTIC_PASSWORD", "p"));
         assertThat(shell.start().waitFor()).isZero();
     }
@@ -85,7 +87,8 @@ class ResticLocksTest {
         var end = new Semaphore(0);
         try (Restic restic = restic();
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<String> backup = scope.submit(() -> restic.save("dump", _ -> end.acquireUninterruptibly(), List.of("rows")));
+            Future<String> backup =
+                    scope.submit(() -> restic.save("dump", _ -> end.acquireUninterruptibly(), List.of("rows")));
             try {
                 shell(AWAIT_LOCK);
                 assertThatThrownBy(this::prune).hasMessageContaining("is locked by another restic");

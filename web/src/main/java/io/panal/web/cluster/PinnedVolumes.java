@@ -5,7 +5,6 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.json.JsonObject;
-import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeSettings;
 import java.io.IOException;
 import java.util.List;

@@ -91,7 +91,9 @@ public final class ClusterControl {
         }
         Command.FreshKeys fresh = command.fresh();
         Authority readmitting = cluster.authority().admittingWith(replaced(cluster.authority(), fresh.tokens()));
-        turn.put(cluster.withBackups(command.backup().map(cluster.backups()::withLast).orElse(cluster.backups())).respecified(command.spec())
+        turn.put(cluster.withBackups(
+                        command.backup().map(cluster.backups()::withLast).orElse(cluster.backups()))
+                .respecified(command.spec())
                 .reauthorised(fresh.rotation().map(readmitting::rotating).orElse(readmitting))
                 .lockedWith(unlockKey(cluster, command)));
         return Answers.done(cluster.id());

@@ -51,7 +51,10 @@ public final class Control {
                         turn.view().secrets().find(update.id()),
                         update.id(),
                         update.version(),
-                        secret -> turn.put(update.alerts().map(secret::withAlerts).orElse(secret).relabelled(update.labels())));
+                        secret -> turn.put(update.alerts()
+                                .map(secret::withAlerts)
+                                .orElse(secret)
+                                .relabelled(update.labels())));
             case Command.UpdateConfig update ->
                 FileControl.relabel(
                         "config",

@@ -177,12 +177,12 @@ final class VolumeControl {
 
     private static Answer backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
         var asked = new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
-return run(volume, asked, turn);
+        return run(volume, asked, turn);
     }
 
     private static Answer verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
         var asked = new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command()), false);
-return run(volume, asked, turn);
+        return run(volume, asked, turn);
     }
 
     private static Answer run(Volume volume, BackupRuns.Asked asked, Turn turn) {
@@ -201,10 +201,13 @@ return run(volume, asked, turn);
     private static Answer cancel(Volume volume, Turn turn) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
-Transfers.abort(Volume.Outcome.cancelled(transfer.id(), turn.now(), transfer.target().value()), turn);
+            Transfers.abort(
+                    Volume.Outcome.cancelled(
+                            transfer.id(), turn.now(), transfer.target().value()),
+                    turn);
         } else if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
-BackupRuns.abort(volume, Volume.Outcome.cancelled(id, turn.now(), ""), turn);
+            BackupRuns.abort(volume, Volume.Outcome.cancelled(id, turn.now(), ""), turn);
         } else {
             return new Answer.Conflict("no move, restore or backup of volume %s is under way".formatted(volume.name()));
         }

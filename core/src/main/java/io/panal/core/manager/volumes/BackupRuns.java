@@ -1,8 +1,6 @@
 package io.panal.core.manager.volumes;
 
-import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Turn;
-import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
@@ -84,7 +82,8 @@ public final class BackupRuns {
                             .id(),
                     turn.now(),
                     volume.name(),
-check, asked.acceptsSize());
+                    check,
+                    asked.acceptsSize());
             turn.put(each.withBackups(
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }
@@ -142,7 +141,10 @@ check, asked.acceptsSize());
         for (Volume each : volume.owner()
                 .map(node -> List.copyOf(turn.view().volumesOn(node)))
                 .orElse(List.of(volume))) {
-            if (each.backups().current().filter(run -> run.id().equals(outcome.id())).isPresent()) {
+            if (each.backups()
+                    .current()
+                    .filter(run -> run.id().equals(outcome.id()))
+                    .isPresent()) {
                 turn.put(each.withBackups(each.backups().ended(outcome)));
             }
         }
@@ -152,7 +154,8 @@ check, asked.acceptsSize());
     static void follow(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
-            VolumeWaits.unreachable(volume, turn.view()).ifPresent(reason -> abort(volume, new Volume.Outcome(id, turn.now(), reason, ""), turn));
+            VolumeWaits.unreachable(volume, turn.view())
+                    .ifPresent(reason -> abort(volume, new Volume.Outcome(id, turn.now(), reason, ""), turn));
             return;
         }
         VolumeSettings settings = VolumeSettings.of(volume);
@@ -207,8 +210,7 @@ check, asked.acceptsSize());
 
     /// Each pause is as long as the time since the scheduled attempt, so they double.
     private static boolean isRetryDue(Volume.Backups backups, Turn turn) {
-        Optional<Volume.Outcome> failed =
-                backups.last().filter(Volume.Outcome::isFailed);
+        Optional<Volume.Outcome> failed = backups.last().filter(Volume.Outcome::isFailed);
         if (failed.isEmpty() || backups.settledUntil().isEmpty()) {
             return false;
         }

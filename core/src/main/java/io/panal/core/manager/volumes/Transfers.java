@@ -155,7 +155,10 @@ public final class Transfers {
         Optional<String> failure =
                 failure(volumes, transfer, view).or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
         if (failure.isPresent()) {
-            abort(new Volume.Outcome(id, turn.now(), failure.get(), transfer.target().value()), turn);
+            abort(
+                    new Volume.Outcome(
+                            id, turn.now(), failure.get(), transfer.target().value()),
+                    turn);
             return;
         }
         switch (transfer.phase()) {

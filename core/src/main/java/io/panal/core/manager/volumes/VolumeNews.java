@@ -95,8 +95,7 @@ public final class VolumeNews {
                         ? volume
                         : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
             case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
-            case VolumeReports.Saved saved ->
-                ended(volume, outcome(volume, saved, now));
+            case VolumeReports.Saved saved -> ended(volume, outcome(volume, saved, now));
             case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
             case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
         };
@@ -111,7 +110,7 @@ public final class VolumeNews {
                         .filter(run -> run.origin().equals(volume.name()))
                         .isPresent();
         Optional<Volume.Size> size = saved.sizeBytes().map(bytes -> new Volume.Size(bytes, plausible, isMeant, isDump));
-return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
+        return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
     }
 
     private static Volume ended(Volume volume, Volume.Outcome outcome) {

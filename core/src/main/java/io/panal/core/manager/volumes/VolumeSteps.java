@@ -68,10 +68,7 @@ public final class VolumeSteps {
             case Change.Put(Volume volume) -> {
                 open.add(volume.name());
                 // The volumes that moved together with one that has failed.
-                volume.transfers()
-                        .last()
-                        .filter(last -> !last.isGood())
-                        .ifPresent(last -> Transfers.abort(last, turn));
+                volume.transfers().last().filter(last -> !last.isGood()).ifPresent(last -> Transfers.abort(last, turn));
             }
             case Change.Put(Task _) -> {}
             case Change.Put(Stored<?> object) -> {

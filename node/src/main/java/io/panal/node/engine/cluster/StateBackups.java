@@ -4,15 +4,12 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.api.Standing;
-import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Secret;
 import io.panal.core.model.SwarmBackupState.Attempt;
-import io.panal.core.model.Volume;
-import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.volume.StateBackupSchedule;
 import io.panal.core.volume.VolumeSettings;
@@ -26,14 +23,12 @@ import io.panal.volumes.backup.SwarmBackups;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /// Backs up the swarm's state when a user asks, and on the leader by a schedule.
 final class StateBackups implements AutoCloseable {
@@ -157,7 +152,8 @@ final class StateBackups implements AutoCloseable {
         View view = swarm.view();
         Attempt backup;
         try {
-            backup = new Attempt(began, "", save(view, StateBackupSchedule.labels(view)).notice());
+            backup = new Attempt(
+                    began, "", save(view, StateBackupSchedule.labels(view)).notice());
         } catch (IOException failed) {
             backup = new Attempt(began, String.valueOf(failed.getMessage()), "");
             LOG.log(WARNING, () -> "could not back up the swarm reason=" + failed.getMessage());
