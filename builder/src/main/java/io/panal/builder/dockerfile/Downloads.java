@@ -95,7 +95,8 @@ final class Downloads {
             Optional<URI> next = WebClient.redirect(answer)
                     .map(uri::resolve)
                     .filter(to -> "https".equals(to.getScheme())
-                            || (isChecked && "http".equals(to.getScheme())) || answer.uri().getScheme().equals(to.getScheme()));
+                            || (isChecked && "http".equals(to.getScheme()))
+                            || answer.uri().getScheme().equals(to.getScheme()));
             if (next.isEmpty() || hop == MOST_REDIRECTS) {
                 return answer;
             }

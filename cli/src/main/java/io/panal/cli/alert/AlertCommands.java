@@ -11,8 +11,11 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.health.Receiver;
-import io.panal.core.model.Secret;
+import io.panal.core.model.AlertFormat;
+import io.panal.core.model.Label;
+import io.panal.core.model.Settings;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.setting.Setting;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.net.URI;
@@ -32,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// The commands behind `alert`. A receiver is a secret with labels; see [Receiver].
 public final class AlertCommands {
     private static final List<String> NAMES = List.of("add", "ls", "rm", "test");
-    /// Marks a secret that `alert add` has made, and that `alert rm` therefore removes.
-    private static final String OWNED = Receiver.PREFIX + "owned";
-
     private static final ListKind LISTING = new ListKind(
             "*alert.alertContext",
             "table {{.Name}}\t{{.Format}}\t{{.Period}}\t{{.Open}}\t{{.Status}}",
@@ -123,7 +123,7 @@ public final class AlertCommands {
             secret.get().strings("Spec.Labels").forEach(labels::putIfAbsent);
             relabel(secret.get(), labels, engine);
         } else {
-            labels.put(OWNED, "true");
+            labels.put(Label.ALERT_OWNED.key(), "true");
             engine.post(
                     "/secrets/create",
                     Map.of(
@@ -141,9 +141,10 @@ public final class AlertCommands {
 
     private static Map<String, String> settings(Arguments arguments) throws CommandFailure {
         String word = arguments.text("format", "json");
-        Receiver.Format format = Receiver.Format.of(word)
+        AlertFormat format = Settings.of(Map.of(Label.ALERT_FORMAT.key(), word), LabelPlace.SECRET)
+                .find(Label.ALERT_FORMAT)
                 .orElseThrow(() -> arguments.invalid("format", word, "must be json, slack, alertmanager or ping"));
-        boolean isPing = format == Receiver.Format.PING;
+        boolean isPing = format == AlertFormat.PING;
         if (arguments.has(isPing ? "after" : "every")) {
             throw CommandFailure.because("--every is for --format ping, and --after for the other formats");
         }
@@ -155,7 +156,7 @@ public final class AlertCommands {
                 .isEmpty()) {
             throw arguments.invalid(flag, period, isPing ? "must be at least 5s" : "must not be negative");
         }
-        return new TreeMap<>(Map.of(Secret.ALERT_FORMAT, word, Receiver.PERIOD, period));
+        return new TreeMap<>(Map.of(Label.ALERT_FORMAT.key(), word, Label.ALERT_PERIOD.key(), period));
     }
 
     private static byte[] address(String operand, Session session) throws CommandFailure, IOException {
@@ -177,16 +178,17 @@ public final class AlertCommands {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject secret : session.engine()
                 .list(RequestPath.of("/secrets")
-                        .filters(Map.of("label", List.of(Secret.ALERT_FORMAT)))
+                        .filters(Map.of("label", List.of(Label.ALERT_FORMAT.key())))
                         .toString())) {
             Map<String, String> labels = secret.strings("Spec.Labels");
-            String fine = labels.containsKey(Receiver.DELIVERED) ? "delivered" : "nothing sent yet";
+            String error = secret.text("Alerts.Error");
+            String fine = secret.has("Alerts.DeliveredAt") ? "delivered" : "nothing sent yet";
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("Name", secret.text("Spec.Name"));
-            row.put("Format", labels.get(Secret.ALERT_FORMAT));
-            row.put("Period", labels.getOrDefault(Receiver.PERIOD, ""));
-            row.put("Open", Integer.toString(Receiver.open(labels).size()));
-            row.put("Status", labels.containsKey(Receiver.ERROR) ? "failing: " + labels.get(Receiver.ERROR) : fine);
+            row.put("Format", labels.get(Label.ALERT_FORMAT.key()));
+            row.put("Period", labels.getOrDefault(Label.ALERT_PERIOD.key(), ""));
+            row.put("Open", Integer.toString(secret.trees("Alerts.Problems").size()));
+            row.put("Status", error.isEmpty() ? fine : "failing: " + error);
             rows.add(row);
         }
         rows.sort(Comparator.comparing(row -> String.valueOf(row.get("Name"))));
@@ -211,10 +213,10 @@ public final class AlertCommands {
                 .orElseThrow(
                         () -> CommandFailure.because("there is no receiver %s: see `panal alert ls`".formatted(name)));
         Map<String, String> labels = new TreeMap<>(secret.strings("Spec.Labels"));
-        if (labels.containsKey(OWNED)) {
+        if (Settings.of(labels, LabelPlace.SECRET).value(Label.ALERT_OWNED)) {
             session.engine().delete("/secrets/" + secret.text("ID"));
         } else {
-            labels.keySet().removeIf(label -> label.startsWith(Receiver.PREFIX));
+            labels.keySet().removeIf(label -> label.startsWith(Setting.PREFIX + "alert."));
             relabel(secret, labels, session.engine());
         }
         session.out().println(name);
@@ -231,7 +233,7 @@ public final class AlertCommands {
     }
 
     private static boolean isReceiver(JsonObject secret) {
-        return secret.strings("Spec.Labels").containsKey(Secret.ALERT_FORMAT);
+        return secret.strings("Spec.Labels").containsKey(Label.ALERT_FORMAT.key());
     }
 
     private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {

@@ -337,6 +337,7 @@ public final class ApiJson {
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(secret.spec());
         spec.remove("Data");
         node.set("Spec", spec);
+        secret.alerts().ifPresent(alerts -> node.set("Alerts", Codec.JSON.tree(alerts)));
         return node;
     }
 
@@ -355,6 +356,7 @@ public final class ApiJson {
         }
         node.set("Spec", spec);
         node.set("TLSInfo", Codec.JSON.tree(cluster.authority().wanted()));
+        cluster.backups().last().ifPresent(last -> node.set("LastBackup", Codec.JSON.tree(last)));
         node.put("RootRotationInProgress", cluster.authority().rotation().isPresent());
         Cluster.Addressing addressing = cluster.addressing();
         node.set(

@@ -6,6 +6,7 @@ import io.panal.core.model.Label;
 import io.panal.core.model.LabelErrors;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;

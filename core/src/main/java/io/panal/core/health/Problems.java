@@ -5,9 +5,12 @@ import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
+import io.panal.core.model.SwarmBackupState;
 import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
+import io.panal.core.volume.StateBackupSchedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,16 +92,20 @@ public final class Problems {
     private static List<Problem> sorted(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
-        List<Problem> all = byId.values().stream().sorted(ORDER).toList();
-        if (all.size() <= LISTED_MAX + 1) {
+        return byId.values().stream().sorted(ORDER).toList();
+    }
+
+    /// The most severe problems, and a note that counts the others. Alerts need the whole list.
+    public static List<Problem> limited(List<Problem> all) {
+        if (all.size() <= LISTED_MAX) {
             return all;
         }
-        Condition rest = Condition.note(
-                        Kind.DAEMON,
-                        "there are more than the %d entries of this list".formatted(LISTED_MAX),
-                        "cure the first ones")
+        String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
+        Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones")
                 .withSince(all.getLast().since());
-        return Stream.concat(all.stream().limit(LISTED_MAX), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
+        Stream<Problem> worst =
+                all.stream().sorted(Comparator.comparing(Problem::severity)).limit(LISTED_MAX);
+        return Stream.concat(worst.sorted(ORDER), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
                 .toList();
     }
 
@@ -137,13 +144,9 @@ public final class Problems {
     private static List<Problem> swarm(Cluster cluster, Observation seen) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        String error = cluster.spec().labels().getOrDefault("io.panal.backup." + "error", "");
-        if (!error.isEmpty()) {
-            found.add(Condition.warning(
-                    Kind.BACKUP,
-                    "the last backup of the swarm failed: " + error,
-                    "remove that cause, and run `panal swarm backup`"));
-        }
+        stateBackup(cluster, seen)
+                .ifPresent(cause -> found.add(
+                        Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
         cluster.authority()
                 .rotation()
                 .filter(_ -> seen.hasLasted(changed, Duration.ofMinutes(2)))
@@ -161,6 +164,19 @@ public final class Problems {
         return found.stream()
                 .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.dated(changed))))
                 .toList();
+    }
+
+    private static Optional<String> stateBackup(Cluster cluster, Observation seen) {
+        Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
+        if (last.isPresent() && !last.get().error().isEmpty()) {
+            return Optional.of(
+                    "the last backup of the swarm failed: " + last.get().error());
+        }
+        return StateBackupSchedule.dueSince(seen.view(), seen.now())
+                .filter(seen::isOverdue)
+                .map(_ -> "the backup of the swarm is overdue")
+                .or(() -> last.filter(backup -> !backup.warning().isEmpty())
+                        .map(backup -> "the swarm's state is saved, but " + backup.warning()));
     }
 
     /// For the leader, which can read the swarm's root certificate.

@@ -8,6 +8,7 @@ import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Scaling;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;

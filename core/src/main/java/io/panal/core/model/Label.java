@@ -201,8 +201,7 @@ public interface Label {
     /// The connections, and open requests, of one client on a node. Otherwise the node's memory decides.
     Setting<Integer> HTTPS_CLIENT_LIMIT = label("https.client-limit", LIMIT, ADMIN, SWARM);
     /// Makes the address in a secret a [receiver of alerts](alerts.md), and chooses the form of its messages.
-    Setting<String> ALERT_FORMAT =
-            label("alert.format", oneOf(List.of("json", "slack", "alertmanager", "ping")), ADMIN, SECRET);
+    Setting<AlertFormat> ALERT_FORMAT = label("alert.format", oneOf(AlertFormat.values()), ADMIN, SECRET);
     /// How long a problem must last before it is sent (30 seconds), or the time between two pings (a minute).
     Setting<Duration> ALERT_PERIOD =
             label("alert.period", DURATION, ADMIN, SECRET).needs(ALERT_FORMAT);

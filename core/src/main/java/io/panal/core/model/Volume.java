@@ -130,59 +130,90 @@ public record Volume(
     /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
     public record Backup(Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone) {}
 
+    /// How a transfer or a backup has ended.
+    public enum Ending {
+        GOOD,
+        FAILED,
+        CANCELLED
+    }
+
     /// The end of a transfer or a backup.
     ///
     /// @param error empty if it succeeded
-    /// @param result the id of a transfer's target, or of a backup's snapshot, which a blank and a warning may
-    ///   follow
+    /// @param result the id of a transfer's target, or of a backup's snapshot
+    /// @param warning what has failed after a good backup; empty if nothing
     /// @param size of a backup's files
-    public record Outcome(String id, Instant at, String error, String result, Optional<Size> size) {
-        /// The error of what a user has cancelled.
-        public static final String CANCELLED = "it was cancelled";
+    public record Outcome(
+            String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
+        private static final String CANCELLATION = "it was cancelled";
 
-        public Outcome(String id, Instant at, String error, String result) {
-            this(id, at, error, result, Optional.empty());
+        /// Release 0.2.0 writes no ending, and puts the warning after the result.
+        public Outcome {
+            if (ending == null) {
+                Ending bad = error.equals(CANCELLATION) ? Ending.CANCELLED : Ending.FAILED;
+                ending = error.isEmpty() ? Ending.GOOD : bad;
+            }
+            int blank = result.indexOf(' ');
+            if (blank >= 0) {
+                warning = result.substring(blank + 1);
+                result = result.substring(0, blank);
+            }
         }
 
-        /// The first word of the result.
-        public String snapshot() {
-            return result.split(" ", 2)[0];
+        public Outcome(String id, Instant at, String error, String result) {
+            this(id, at, error.isEmpty() ? Ending.GOOD : Ending.FAILED, error, result, "", Optional.empty());
+        }
+
+        public static Outcome cancelled(String id, Instant at, String result) {
+            return new Outcome(id, at, Ending.CANCELLED, CANCELLATION, result, "", Optional.empty());
         }
 
         public boolean isGood() {
-            return error.isEmpty();
+            return ending == Ending.GOOD;
+        }
+
+        public boolean isFailed() {
+            return ending == Ending.FAILED;
         }
     }
 
-    /// @param formerBytes those of the good backup before it; 0 if there was none
+    /// @param formerBytes those of the last plausible backup before it; 0 if there was none
     /// @param isMeant whether it was saved for its own sake, and not only beside another volume
     /// @param isDump whether it is of a dump, which cannot be compared with files
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
         public boolean isNearlyNothing() {
-            return bytes == 0 ? isMeant || formerBytes > 0 : bytes < formerBytes / 100;
+            return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
+        }
+
+        public static boolean isShrunken(long bytes, long plausibleBytes) {
+            return bytes == 0 ? plausibleBytes > 0 : bytes < plausibleBytes / 100;
         }
     }
 
     /// @param current a backup, or the check of one
     /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
-    /// @param disclosure empty from release 0.1.0, which also drops it; read [Volume#isDisclosed]
     public record Backups(
             Optional<Run> current,
             Optional<Outcome> last,
             Optional<Outcome> lastGood,
             Optional<Instant> settledUntil,
-            Optional<Checks> checks,
-            Optional<Disclosure> disclosure) {
-        static final Backups NONE = new Backups(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+            Optional<Checks> checks) {
+        static final Backups NONE =
+                new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
         public Backups running(Run run) {
-            return new Backups(Optional.of(run), last, lastGood, settledUntil, checks, disclosure);
+            return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
+        }
+
+        /// The size with which the current run's is compared; 0 if any size is right.
+        public long plausibleBytes(boolean isDump) {
+            if (current.filter(Run::acceptsSize).isPresent()) {
+                return 0;
+            }
+            return lastGood.flatMap(Outcome::size)
+                    .filter(size -> size.isDump() == isDump)
+                    .map(size -> size.isNearlyNothing() ? size.formerBytes() : size.bytes())
+                    .orElse(0L);
         }
 
         /// The end of the current run.
@@ -194,8 +225,7 @@ public record Volume(
                             Optional.of(outcome),
                             outcome.isGood() ? Optional.of(outcome) : lastGood,
                             settledUntil,
-                            checks,
-                            disclosure);
+                            checks);
         }
 
         public Backups checked(Outcome outcome) {
@@ -203,11 +233,11 @@ public record Volume(
                     Optional.of(outcome),
                     outcome.isGood() ? Optional.of(outcome) : checks.flatMap(Checks::lastGood),
                     checks.flatMap(Checks::settledUntil));
-            return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next), disclosure);
+            return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
         }
 
         public Backups settled(Optional<Instant> until) {
-            return new Backups(current, last, lastGood, until, checks, disclosure);
+            return new Backups(current, last, lastGood, until, checks);
         }
 
         public Backups checksSettled(Optional<Instant> until) {
@@ -219,21 +249,8 @@ public record Volume(
                             lastGood,
                             settledUntil,
                             Optional.of(
-                                    new Checks(checks.flatMap(Checks::last), checks.flatMap(Checks::lastGood), until)),
-                            disclosure);
+                                    new Checks(checks.flatMap(Checks::last), checks.flatMap(Checks::lastGood), until)));
         }
-
-        Backups withDisclosure(Disclosure next) {
-            return new Backups(current, last, lastGood, settledUntil, checks, Optional.of(next));
-        }
-    }
-
-    /// Release 0.1.0 gave the whole secret to the node that made a backup, and only that opens its snapshots.
-    ///
-    /// @param node empty if that release has not saved the volume
-    /// @param at the end of its last good backup
-    public record Disclosure(Optional<Id<Node>> node, Instant at) {
-        static final Disclosure NONE = new Disclosure(Optional.empty(), Instant.EPOCH);
     }
 
     /// How `panal volume verify` has ended; as in [Backups].
@@ -244,7 +261,14 @@ public record Volume(
     /// @param id the same for all volumes that are saved together
     /// @param repository the secret with the repository's address and password
     /// @param origin the volume for which it was asked, whose labels apply to companions without their own
-    public record Run(String id, Id<Secret> repository, Instant startedAt, String origin, Optional<Check> check) {}
+    /// @param acceptsSize whether the user has said that its size is right, however small
+    public record Run(
+            String id,
+            Id<Secret> repository,
+            Instant startedAt,
+            String origin,
+            Optional<Check> check,
+            boolean acceptsSize) {}
 
     /// @param command for `sh -c` in the service's container; empty for its health check
     public record Check(String snapshot, String command) {}
@@ -313,37 +337,7 @@ public record Volume(
     }
 
     private Volume at(Home next, long sizeBytes) {
-        return new Volume(
-                id,
-                meta,
-                name,
-                labels,
-                next,
-                new Condition(State.EXPECTED, sizeBytes, ""),
-                transfers,
-                backups.withDisclosure(disclosure()));
-    }
-
-    /// The owner reports the end of a backup or of its check.
-    public Volume runEnded(Outcome outcome) {
-        return withBackups(backups.withDisclosure(disclosure()).ended(outcome));
-    }
-
-    /// Whether release 0.1.0 may have given this secret to the node, for a backup of this volume. A secret that was
-    /// made later, to shut that node out, is never disclosed.
-    public boolean isDisclosed(Secret secret, Id<Node> node) {
-        return disclosure().node().equals(Optional.of(node))
-                && !secret.meta().createdAt().isAfter(disclosure().at());
-    }
-
-    /// Until it is stored, the owner and a last good backup without a size tell it. So it is stored before either
-    /// changes.
-    private Disclosure disclosure() {
-        return backups.disclosure()
-                .or(() -> backups.lastGood()
-                        .filter(last -> last.size().isEmpty())
-                        .map(last -> new Disclosure(owner(), last.at())))
-                .orElse(Disclosure.NONE);
+        return withHome(next).withCondition(new Condition(State.EXPECTED, sizeBytes, ""));
     }
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.

@@ -131,7 +131,7 @@ final class Indexes {
                         new Index<>(BY_NAME, secret -> List.of(secret.spec().name())),
                         new Index<>(
                                 BY_STANDING,
-                                secret -> secret.spec().labels().containsKey(Secret.ALERT_FORMAT)
+                                secret -> secret.spec().labels().containsKey(Label.ALERT_FORMAT.key())
                                         ? List.of(RECEIVER)
                                         : List.of()))));
         tables.put(

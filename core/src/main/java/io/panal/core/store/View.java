@@ -16,6 +16,7 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.User;
@@ -152,6 +153,11 @@ public final class View {
         return table(Kind.ISSUER).last();
     }
 
+    /// The settings of the swarm itself.
+    public Settings settings() {
+        return httpsSettings().settings();
+    }
+
     public HttpsSettings httpsSettings() {
         return new HttpsSettings(cluster().map(own -> own.spec().labels()).orElse(Map.of()));
     }
@@ -200,7 +206,7 @@ public final class View {
         return nodes().under(Indexes.BY_STANDING, Indexes.IMPAIRED);
     }
 
-    /// Those with the label [Secret#ALERT_FORMAT].
+    /// Those with the label [Label#ALERT_FORMAT].
     public Collection<Secret> alertSecrets() {
         return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
     }

@@ -9,6 +9,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Membership.Phase;
 import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
 import io.panal.core.model.Stored;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.Volume;

@@ -20,9 +20,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// `panal swarm restore`: makes this node the only manager of a swarm with a saved state.
 ///
@@ -100,16 +98,15 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                 .filter(node -> !node.id().equals(self.id()) && !node.isDown())
                 .forEach(node -> changes.add(new Change.Put(node.heard(Node.State.UNKNOWN, ""))));
         Cluster cluster = saved.cluster().orElseThrow();
-        Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
-        labels.put(Repositories.AUTHOR, Repositories.author(cluster) + "." + now.getEpochSecond());
-        changes.add(new Change.Put(cluster.respecified(cluster.spec().withLabels(labels))));
+        String author = Repositories.author(cluster) + "." + now.getEpochSecond();
+        changes.add(new Change.Put(cluster.withBackups(cluster.backups().withAuthor(author))));
         for (Volume volume : saved.volumes().all()) {
             Volume still = volume.transfer().isEmpty()
                     ? volume
                     : volume.transferEnded("the swarm was restored from a backup: try again", now);
             Volume.Backups backups = volume.backups()
                     .current()
-                    .map(run -> volume.backups().ended(new Volume.Outcome(run.id(), now, Volume.Outcome.CANCELLED, "")))
+                    .map(run -> volume.backups().ended(Volume.Outcome.cancelled(run.id(), now, "")))
                     .orElse(volume.backups());
             changes.add(new Change.Put(still.withBackups(backups).restored()));
         }

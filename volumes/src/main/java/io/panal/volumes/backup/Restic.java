@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +40,8 @@ public final class Restic implements Closeable {
     private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
+    private static final Pattern PANALS_LOCK = Pattern.compile("\"hostname\": ?\"panal-[0-9a-f-]{36}-\\d+\"");
+    private static final String RENAME_HOST = "hostname $0 && exec \"$@\"";
     private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
     private final Repository repository;
@@ -51,7 +52,7 @@ public final class Restic implements Closeable {
     /// @param program restic's name or path
     /// @param secrets a directory in memory, for files with keys
     /// @param silence how long a repository may fail to answer
-    /// @param locked how long to wait for the lock of another restic, before it counts as that of a dead node
+    /// @param locked how long to wait for the lock of another restic
     public record Setup(String program, Path secrets, Duration silence, Duration locked) {
         /// @param run the daemon's directory in memory
         public static Setup standard(Path run) {
@@ -72,11 +73,11 @@ public final class Restic implements Closeable {
 
     private final class Failure extends IOException {
         private static final long serialVersionUID = 1L;
-        private final Trouble trouble;
+        private final ResticFailure kind;
 
-        Failure(Trouble trouble, String said) {
-            super("%s %s%s".formatted(repository, trouble.sentence(), quoted(said)));
-            this.trouble = trouble;
+        Failure(ResticFailure kind, String said) {
+            super("%s %s%s".formatted(repository, kind.sentence(), quoted(said)));
+            this.kind = kind;
         }
     }
 
@@ -93,9 +94,9 @@ public final class Restic implements Closeable {
     }
 
     private String quoted(String said) {
-        Trouble trouble = Trouble.of(said);
+        ResticFailure kind = ResticFailure.of(said);
         return said.lines()
-                .filter(line -> Trouble.of(line) == trouble)
+                .filter(line -> ResticFailure.of(line) == kind)
                 .findFirst()
                 .map(line -> " (restic: %s)".formatted(repository.withoutSecrets(line.strip())))
                 .orElse("");
@@ -110,7 +111,7 @@ public final class Restic implements Closeable {
                 return;
             } catch (Failure failure) {
                 // Another repository's restic may just have created the bucket.
-                if (attempt == 2 || failure.trouble != Trouble.OTHER) {
+                if (attempt == 2 || failure.kind != ResticFailure.OTHER) {
                     throw failure;
                 }
             }
@@ -122,24 +123,11 @@ public final class Restic implements Closeable {
         try {
             return Optional.of(list(tag));
         } catch (Failure failure) {
-            if (failure.trouble != Trouble.MISSING) {
+            if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
             return Optional.empty();
         }
-    }
-
-    /// Copies a snapshot from a repository with the same login.
-    void copy(Repository from, Backup backup) throws IOException, InterruptedException {
-        Map<String, String> environment = new TreeMap<>(repository.environment());
-        environment.putAll(from.asSource());
-        String _ = unlocked(() -> {
-            try (var restic = new ResticProcess(
-                    command(List.of("copy", "--no-lock", backup.id())), environment, own, ANSWER_BYTES)) {
-                watch(restic);
-                return result(restic);
-            }
-        });
     }
 
     /// Deletes snapshots, and then their data.
@@ -156,7 +144,7 @@ public final class Restic implements Closeable {
             awaitAnswer();
             return true;
         } catch (Failure failure) {
-            if (failure.trouble != Trouble.MISSING) {
+            if (failure.kind != ResticFailure.MISSING) {
                 throw failure;
             }
             return false;
@@ -170,7 +158,7 @@ public final class Restic implements Closeable {
                 String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
                 return;
             } catch (Failure failure) {
-                if (failure.trouble != Trouble.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
+                if (failure.kind != ResticFailure.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
                     throw failure;
                 }
                 Thread.sleep(AGAIN);
@@ -241,8 +229,9 @@ public final class Restic implements Closeable {
         });
     }
 
-    private static List<String> saving(List<String> tags, String... more) {
+    private static List<String> saving(List<String> tags, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
+        words.add("--host=" + kernelValue("hostname"));
         words.addAll(List.of(more));
         return words;
     }
@@ -323,20 +312,45 @@ public final class Restic implements Closeable {
         String make() throws IOException, InterruptedException;
     }
 
-    /// Repeats what a lock prevents. A swarm orders one piece of work on a repository at a time, so a lock that stays
-    /// is that of a node which has died. `restic unlock` alone would keep that for 30 minutes.
+    /// Repeats what a lock prevents.
     private String unlocked(Attempt attempt) throws IOException, InterruptedException {
         for (int failures = 0; ; failures++) {
             try {
                 return attempt.make();
             } catch (Failure failure) {
-                if (failure.trouble != Trouble.LOCKED || failures == 3) {
+                if (failure.kind != ResticFailure.LOCKED || failures == 2) {
                     throw failure;
                 }
             }
             Thread.sleep(failures == 1 ? setup.locked() : Duration.ZERO);
-            String _ = runWatched(failures < 2 ? List.of("unlock") : List.of("unlock", "--remove-all"));
+            removeEndedLocks();
         }
+    }
+
+    /// `restic unlock` removes a lock of its [#lockHost] whose process is gone, and any lock that nobody has renewed
+    /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's.
+    /// Only one swarm writes to a repository.
+    private void removeEndedLocks() throws IOException, InterruptedException {
+        for (String id :
+                runWatched(List.of("list", "locks", "--no-lock")).lines().toList()) {
+            if (!PANALS_LOCK
+                    .matcher(runWatched(List.of("cat", "lock", "--no-lock", id)))
+                    .find()) {
+                return;
+            }
+        }
+        String _ = runWatched(List.of("unlock"));
+    }
+
+    /// The host name that restic sees. It stands for this table of processes, which a real host name does not:
+    /// `findings/restic-unlock-removes-a-living-lock.sh`.
+    private static String lockHost() throws IOException {
+        return "panal-%s-%s"
+                .formatted(kernelValue("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
+    }
+
+    private static String kernelValue(String name) throws IOException {
+        return Files.readAllLines(Path.of("/proc/sys/kernel", name)).getFirst();
     }
 
     private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
@@ -344,7 +358,7 @@ public final class Restic implements Closeable {
             while (!restic.await(LOOK)) {
                 refuseLasting(restic);
                 if (deadline.isOver()) {
-                    throw new Failure(Trouble.SILENT, restic.errors());
+                    throw new Failure(ResticFailure.SILENT, restic.errors());
                 }
             }
             return result(restic);
@@ -371,7 +385,7 @@ public final class Restic implements Closeable {
             refuseLasting(restic);
             written.accept(restic.writtenBytes());
             if (stuck.isOver()) {
-                throw new Failure(Trouble.SILENT, restic.errors());
+                throw new Failure(ResticFailure.SILENT, restic.errors());
             }
             if (idle.isOver()) {
                 awaitAnswer();
@@ -382,8 +396,8 @@ public final class Restic implements Closeable {
 
     private void refuseLasting(ResticProcess restic) throws Failure {
         String said = restic.errors();
-        if (Trouble.of(said).isLasting()) {
-            throw new Failure(Trouble.of(said), said);
+        if (ResticFailure.of(said).isLasting()) {
+            throw new Failure(ResticFailure.of(said), said);
         }
     }
 
@@ -405,7 +419,7 @@ public final class Restic implements Closeable {
             String said = Optional.of(sshErrors() + restic.errors())
                     .filter(text -> !text.isEmpty())
                     .orElse("ended with status " + restic.status());
-            throw new Failure(Trouble.of(said), said);
+            throw new Failure(ResticFailure.of(said), said);
         }
     }
 
@@ -426,8 +440,9 @@ public final class Restic implements Closeable {
         return new ResticProcess(command(words), repository.environment(), directory, mostBytes);
     }
 
-    private List<String> command(List<String> words) {
-        return Stream.of(List.of(setup.program(), "--no-cache", "--quiet"), options, words)
+    private List<String> command(List<String> words) throws IOException {
+        List<String> renaming = List.of("unshare", "--uts", "sh", "-c", RENAME_HOST, lockHost());
+        return Stream.of(renaming, List.of(setup.program(), "--no-cache", "--quiet"), options, words)
                 .flatMap(List::stream)
                 .toList();
     }

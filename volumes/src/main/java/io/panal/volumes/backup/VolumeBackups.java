@@ -9,6 +9,7 @@ import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Label;
+import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeSettings.Method;
 import io.panal.kernel.system.FileTrees;
@@ -145,10 +146,14 @@ public final class VolumeBackups {
             }
             capture(pieces);
             List<Saved> saved = new ArrayList<>();
+            boolean isShrunken = false;
             for (Piece piece : pieces) {
                 saved.add(save(piece, parts));
+                long plausibleBytes = piece.part().order().plausibleBytes();
+                isShrunken |= Volume.Size.isShrunken(saved.getLast().sizeBytes(), plausibleBytes);
             }
-            for (int at = 0; at < pieces.size(); at++) {
+            // The good snapshots of a shrunken volume can only be restored with those of its companions.
+            for (int at = 0; !isShrunken && at < pieces.size(); at++) {
                 saved.set(at, retain(pieces.get(at), saved.get(at)));
             }
             return saved;

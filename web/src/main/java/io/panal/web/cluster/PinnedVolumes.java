@@ -6,7 +6,6 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.json.JsonObject;
 import io.panal.core.model.Label;
-import io.panal.core.model.Volume;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +119,7 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
             return null;
         }
         String error = outcome.text("Error");
-        String result = error.isEmpty() ? "good" : error.equals(Volume.Outcome.CANCELLED) ? "cancelled" : "failed";
+        String result = error.isEmpty() ? "good" : outcome.isTrue("IsCancelled") ? "cancelled" : "failed";
         String text = error.isEmpty() ? outcome.text("Warning") : error;
         return new Outcome(outcome.text("At"), result, isReader ? "" : text);
     }

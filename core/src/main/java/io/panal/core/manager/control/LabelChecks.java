@@ -3,7 +3,6 @@ package io.panal.core.manager.control;
 import static io.panal.core.setting.LabelPlace.CONFIG;
 import static io.panal.core.setting.LabelPlace.OTHER;
 import static io.panal.core.setting.LabelPlace.SECRET;
-import static io.panal.core.setting.LabelPlace.SWARM;
 
 import io.panal.core.access.Stacks;
 import io.panal.core.model.Deployment;
@@ -63,7 +62,11 @@ final class LabelChecks {
                         LabelErrors.of(update.spec().labels(), OTHER),
                         view.nodes().find(update.id()));
             case Command.UpdateCluster update ->
-                added(LabelErrors.of(update.spec().labels(), SWARM), view.cluster());
+                added(
+                        view.cluster()
+                                .map(swarm -> LabelErrors.of(swarm.respecified(update.spec())))
+                                .orElse(List.of()),
+                        view.cluster());
             case Command _ -> List.of();
         };
     }

@@ -125,7 +125,8 @@ final class VolumeChecks {
                     .flatMap(use -> view.volumeNamed(use.name()).stream())
                     .flatMap(volume -> VolumeWaits.unreachable(volume, view).stream())
                     .limit(1)
-                    .forEach(reason -> warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
+                    .forEach(reason ->
+                            warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
         }
         Stream.concat(
                         VolumeUse.displaced(places(former), places(next)).stream(),

@@ -1,9 +1,7 @@
 package io.panal.core.manager.volumes;
 
-import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Label;
-import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
@@ -32,7 +30,7 @@ public final class BackupRuns {
 
     /// @param repository the secret's name; if empty, that in each volume's labels
     /// @param check empty for a backup; else its command, or an empty text for that in the labels
-    public record Asked(String id, String repository, Optional<String> check) {}
+    public record Asked(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
     /// @param asked the secret's name; if empty, that in the volume's labels
     public static Optional<Secret> repository(String asked, Volume volume, View view) {
@@ -72,7 +70,7 @@ public final class BackupRuns {
         for (Volume each : all) {
             Optional<Volume.Check> check = asked.check()
                     .map(command -> new Volume.Check(
-                            each.backups().lastGood().orElseThrow().snapshot(),
+                            each.backups().lastGood().orElseThrow().result(),
                             command.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : command));
             var run = new Volume.Run(
                     asked.id(),
@@ -82,7 +80,8 @@ public final class BackupRuns {
                             .id(),
                     turn.now(),
                     volume.name(),
-                    check);
+                    check,
+                    asked.acceptsSize());
             turn.put(each.withBackups(
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }
@@ -129,15 +128,6 @@ public final class BackupRuns {
             return Optional.of(
                     "volume %1$s has no backup yet: run `panal volume backup %1$s`".formatted(volume.name()));
         }
-        boolean isOld = volume.owner()
-                .flatMap(view.nodes()::find)
-                .flatMap(Node::description)
-                .filter(said -> Release.isOlder(said.engine().engineVersion(), "0.2.0"))
-                .isPresent();
-        if (isOld) {
-            return Optional.of("%s cannot check backups: upgrade it"
-                    .formatted(volume.home().hostname()));
-        }
         return VolumeClaims.users(volume.name(), view).isEmpty()
                 ? Optional.of("no service mounts volume %s, so nothing can read its backup: deploy the service first"
                         .formatted(volume.name()))
@@ -145,13 +135,15 @@ public final class BackupRuns {
     }
 
     /// Ends the current run of a volume and of its companions.
-    public static void abort(Volume volume, String why, Turn turn) {
-        String id = volume.backups().current().orElseThrow().id();
+    public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
         for (Volume each : volume.owner()
                 .map(node -> List.copyOf(turn.view().volumesOn(node)))
                 .orElse(List.of(volume))) {
-            if (each.backups().current().filter(run -> run.id().equals(id)).isPresent()) {
-                turn.put(each.withBackups(each.backups().ended(new Volume.Outcome(id, turn.now(), why, ""))));
+            if (each.backups()
+                    .current()
+                    .filter(run -> run.id().equals(outcome.id()))
+                    .isPresent()) {
+                turn.put(each.withBackups(each.backups().ended(outcome)));
             }
         }
     }
@@ -159,7 +151,9 @@ public final class BackupRuns {
     /// Follows the schedules of a volume, as the turn has it now.
     static void follow(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
-            VolumeWaits.unreachable(volume, turn.view()).ifPresent(why -> abort(volume, why, turn));
+            String id = volume.backups().current().get().id();
+            VolumeWaits.unreachable(volume, turn.view())
+                    .ifPresent(reason -> abort(volume, new Volume.Outcome(id, turn.now(), reason, ""), turn));
             return;
         }
         VolumeSettings settings = VolumeSettings.of(volume);
@@ -190,7 +184,7 @@ public final class BackupRuns {
     }
 
     private static void start(Volume volume, Optional<String> check, Turn turn) {
-        var asked = new Asked(turn.newId().value(), "", check);
+        var asked = new Asked(turn.newId().value(), "", check, false);
         if (repository("", volume, turn.view()).isPresent()) {
             Optional<String> _ = begin(volume, asked, turn);
         } else {
@@ -214,8 +208,7 @@ public final class BackupRuns {
 
     /// Each pause is as long as the time since the scheduled attempt, so they double.
     private static boolean isRetryDue(Volume.Backups backups, Turn turn) {
-        Optional<Volume.Outcome> failed =
-                backups.last().filter(last -> !last.isGood() && !last.error().equals(Volume.Outcome.CANCELLED));
+        Optional<Volume.Outcome> failed = backups.last().filter(Volume.Outcome::isFailed);
         if (failed.isEmpty() || backups.settledUntil().isEmpty()) {
             return false;
         }

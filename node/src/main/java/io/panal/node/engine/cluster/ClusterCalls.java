@@ -158,9 +158,12 @@ public final class ClusterCalls {
         caller.submits(ChangedFields.of(command, view));
         Optional<User> user = caller.limited();
         List<String> warnings = digests.warnings(command, view);
-        return warned(warned(
-                swarm.submit(user.isPresent() ? new Command.OfUser(user.get().id(), command) : command),
-                takenPorts(ports)), warnings);
+        return warned(
+                warned(
+                        swarm.submit(
+                                user.isPresent() ? new Command.OfUser(user.get().id(), command) : command),
+                        takenPorts(ports)),
+                warnings);
     }
 
     private static Deployment signed(Optional<Deployment> given, View view) {

@@ -52,12 +52,15 @@ public final class ManagerDigests {
         long forced = update.spec().taskTemplate().forceUpdate();
         boolean isRestart = view.services().find(update.id()).stream()
                 .map(Service::spec)
-                .anyMatch(stored -> imageOf(stored).equals(image) && stored.taskTemplate().forceUpdate() < forced);
+                .anyMatch(stored ->
+                        imageOf(stored).equals(image) && stored.taskTemplate().forceUpdate() < forced);
         String[] parts = image.split("@", 2);
         String stored = isRestart && parts.length == 2 ? digest(parts[0], "") : "";
         return stored.isEmpty() || stored.equals(parts[1])
                 ? List.of()
-                : List.of("the service keeps its image, although this manager has another %1$s: `--image %1$s` deploys the newest".formatted(parts[0]));
+                : List.of(
+                        "the service keeps its image, although this manager has another %1$s: `--image %1$s` deploys the newest"
+                                .formatted(parts[0]));
     }
 
     private static String imageOf(ServiceSpec spec) {

@@ -56,32 +56,13 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     }
 
     /// Oldest first.
-    List<Backup> list(String volume) throws IOException, InterruptedException {
-        return ask(volume, "");
-    }
-
-    /// The id under which a worker can read a snapshot.
-    String readable(String volume, Backup backup) throws IOException, InterruptedException {
-        return backup.isFormer() ? ask(volume, backup.id()).getFirst().id() : backup.id();
-    }
-
-    private List<Backup> ask(String name, String adoption) throws IOException, InterruptedException {
+    List<Backup> list(String name) throws IOException, InterruptedException {
         Secret secret = secret(name);
         Optional<Volume> volume = view.volumeNamed(name);
         boolean isDirectory = Repository.of(secret).isDirectory();
         Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
                 .filter(own -> isDirectory && !own.isDown());
-        boolean knowsSecret = node.map(own -> own.isManager()
-                        || volume.filter(known -> known.isDisclosed(secret, own.id()))
-                                .isPresent())
-                .orElse(true);
-        var question = new VolumeInquiries.Snapshots(
-                name,
-                secret.spec().name(),
-                Repositories.ofVolume(secret, name),
-                knowsSecret ? secret.spec().data() : "",
-                adoption,
-                author());
+        var question = new VolumeInquiries.Snapshots(name, secret.spec().name(), Repositories.ofVolume(secret, name));
         if (node.isEmpty()) {
             return question.read(setup);
         }
@@ -116,7 +97,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                 all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
         Optional<String> recorded = view.volumeNamed(name)
                 .flatMap(volume -> volume.backups().lastGood())
-                .map(Volume.Outcome::snapshot)
+                .map(Volume.Outcome::result)
                 .filter(_ -> wanted.isEmpty());
         if (recorded.isPresent()) {
             Backup backup = Backup.among(all, recorded.get())
@@ -136,7 +117,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                 Optional.empty());
     }
 
-    /// The readable snapshots that were made at the same moment as one of a volume, by the names of their volumes.
+    /// The snapshots that were made at the same moment as one of a volume, by the names of their volumes.
     Map<String, String> companions(String name, Backup backup) throws IOException, InterruptedException {
         Set<String> others = new TreeSet<>(backup.companions());
         if (!backup.method().equals("dump")) {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /// Why restic fails. Version 0.14 ends with status 1 for everything, so only its words tell; the first match counts.
-enum Trouble {
+enum ResticFailure {
     WRONG_PASSWORD("wrong password or no key found", "does not accept the password: correct RESTIC_PASSWORD"),
     TWO_KEYS(
             "config or key \\w+ is damaged",
@@ -20,7 +20,9 @@ enum Trouble {
     FULL(
             "no space left on device|quota exceeded|SSH_FX_NO_SPACE",
             "or this node's disk is full: free some space, and try again"),
-    LOCKED("repository is already locked", "is locked by another restic: end that, and try again"),
+    LOCKED(
+            "repository is already locked",
+            "is locked by another restic: wait for its end; if it no longer runs, remove its lock with restic unlock"),
     MISSING(
             "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
             "does not exist: check RESTIC_REPOSITORY. It exists after the first backup; a directory only on the node that made it, which --node names"),
@@ -32,14 +34,14 @@ enum Trouble {
     private final Pattern words;
     private final String sentence;
 
-    Trouble(String words, String sentence) {
+    ResticFailure(String words, String sentence) {
         this.words = Pattern.compile(words);
         this.sentence = sentence;
     }
 
-    static Trouble of(String said) {
+    static ResticFailure of(String said) {
         return Arrays.stream(values())
-                .filter(trouble -> trouble.words.matcher(said).find())
+                .filter(kind -> kind.words.matcher(said).find())
                 .findFirst()
                 .orElseThrow();
     }
