@@ -96,7 +96,7 @@ def swarm(kind):
         panal("swarm", "init", "--advertise-addr", address)
         run(*inside(MACHINES[1], f"panal swarm join --token {panal('swarm', 'join-token', '-q', 'worker')} {address}:2377"))
         for machine in MACHINES:
-            run(*inside(machine, f"panal pull -q postgres && mkdir {PLAIN}"))
+            run(*inside(machine, f"docker pull -q postgres && mkdir {PLAIN}"))
         yield address
     finally:
         removal = subprocess.run([options.panal, "machine", "rm", "-y", *MACHINES], capture_output=True, text=True)

@@ -4,7 +4,6 @@ import io.panal.cli.alert.AlertCommands;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.doctor.DoctorCommand;
-import io.panal.cli.host.HostCommands;
 import io.panal.cli.network.NetworkCommands;
 import io.panal.cli.node.NodeCommands;
 import io.panal.cli.registry.RegistryCommand;
@@ -31,23 +30,10 @@ final class Commands implements Subcommand.Lookup {
             List.of(
                     "audit",
                     "completion",
-                    "container",
                     "doctor",
-                    "image",
-                    "images",
                     "info",
-                    "inspect",
-                    "kill",
-                    "logs",
                     "network",
-                    "ps",
-                    "pull",
                     "registry",
-                    "restart",
-                    "rm",
-                    "rmi",
-                    "start",
-                    "stop",
                     "version",
                     "whoami"));
 
@@ -82,12 +68,10 @@ final class Commands implements Subcommand.Lookup {
             case "secret" -> SecretCommands.secrets();
             case "config" -> SecretCommands.configs();
             case "registry" -> RegistryCommand.command();
-            case "container" -> HostCommands.container();
-            case "image" -> HostCommands.image();
             case "doctor" -> DoctorCommand.command();
             case "info" -> InfoCommand.command();
             case "version" -> VersionCommand.command();
-            default -> HostCommands.shortcut(name).orElse(null);
+            default -> null;
         };
         if (own != null) {
             return Optional.of(own);

@@ -80,7 +80,6 @@ public final class DaemonRehearsal {
             boolean _ = RehearsedDaemon.holds(
                     TIMEOUT, () -> manager.play("service", "ps", "one").contains("Rejected"));
             manager.play("service", "rm", "one");
-            worker.play("ps");
             worker.play("swarm", "leave");
             worker.stop();
             manager.play("swarm", "leave", "--force");

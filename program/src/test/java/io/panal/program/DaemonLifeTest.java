@@ -307,7 +307,7 @@ class DaemonLifeTest {
                 ThrowingDaemon.class.getName());
         try (var daemon = new DaemonProcess(own, Map.of(), java, List.of())) {
             assertThat(DaemonProcess.holds(
-                            () -> daemon.ask(daemon.socket(), "ps").startsWith("CONTAINER")))
+                            () -> daemon.docker("ps").startsWith("CONTAINER")))
                     .as(daemon.logged())
                     .isTrue();
 

@@ -92,6 +92,17 @@ public final class DaemonProcess implements AutoCloseable {
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
+    /// What the docker client prints.
+    String docker(String... words) {
+        var client = new ProcessBuilder("docker", "-H", "unix://" + socket()).redirectErrorStream(true);
+        client.command().addAll(List.of(words));
+        try (InputStream printed = client.start().getInputStream()) {
+            return new String(printed.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
     /// An HTTP answer including its head, with plain line ends.
     String get(String path) {
         return send("GET", path, "");

@@ -33,7 +33,7 @@ class DamagedSwarmTest {
                 List.of("info", "doctor", "service ls", "swarm leave", "swarm init --force-new-cluster")) {
             assertThat(ask(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
         }
-        assertThat(ask(daemon, "ps")).startsWith("CONTAINER ID");
+        assertThat(daemon.docker("ps")).startsWith("CONTAINER ID");
 
         assertThat(ask(daemon, "swarm", "leave", "--force")).contains("Node left the swarm.");
         assertThat(ask(daemon, "info")).contains("Swarm: inactive");

@@ -38,7 +38,7 @@ class ForeignLabelsTest {
     }
 
     private static String runningTasks(DaemonProcess daemon) {
-        return daemon.ask(daemon.socket(), "ps", "-q", "--filter", "name=kept");
+        return daemon.docker("ps", "-q", "--filter", "name=kept");
     }
 
     @Test

@@ -113,7 +113,7 @@ class ManyContainersTest {
                         .contains("kept")
                         .doesNotContain("damaged");
                 assertThat(next.logged()).contains("set aside a network", "set aside a volume");
-                assertThat(DaemonProcess.holds(() -> next.ask(next.socket(), "ps", "--format", "{{.Names}} {{.State}}")
+                assertThat(DaemonProcess.holds(() -> next.docker("ps", "--format", "{{.Names}} {{.State}}")
                                 .equals("always running\n")))
                         .isTrue();
                 run(

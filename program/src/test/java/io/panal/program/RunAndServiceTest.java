@@ -158,7 +158,7 @@ class RunAndServiceTest {
     /// Creates a container, lets it report, removes it, and returns all that was seen without names and ids.
     private static String life(String name, String create, String remove) throws InterruptedException {
         String since = run("date +%s.%N; " + create.replace("@", name) + " >/dev/null 2>&1");
-        String id = await(() -> daemon.ask(daemon.socket(), "ps", "-q", "--no-trunc"), "\n")
+        String id = await(() -> daemon.docker("ps", "-q", "--no-trunc"), "\n")
                 .strip();
         await(() -> daemon.get("/containers/%s/logs?stdout=1".formatted(id)), "reported");
         List<String> seen = new ArrayList<>();
@@ -167,7 +167,7 @@ class RunAndServiceTest {
                 docker inspect %1$s --format '{{range .Mounts}}{{.Type}} {{.Name}} {{.Destination}} {{.RW}}; {{end}}{{.HostConfig.LogConfig}}'
                 %2$s >/dev/null
                 """.formatted(id, remove.replace("@", name))));
-        await(() -> daemon.ask(daemon.socket(), "ps", "-aq").isEmpty() ? "gone" : "", "gone");
+        await(() -> daemon.docker("ps", "-aq").isEmpty() ? "gone" : "", "gone");
         // A task's volumes go a moment after its container.
         long named = create.contains("type=volume,src=") ? 1 : 0;
         await(() -> volumes().size() <= named ? "gone" : "", "gone");

@@ -43,7 +43,7 @@ class ReferencePagesTest {
                 # Commands
 
                 This page has the help of each command of `panal`. Commands that the `docker` client has too work with either
-                client; for `run`, `exec`, `cp` and `build`, use `docker`. `panal manual` prints the address of this manual. In
+                client; for containers and images, use `docker`. `panal manual` prints the address of this manual. In
                 the source tree there are also `build`, `package` and `release`.
                 """ + help(cli, List.of()));
     }

@@ -2,7 +2,7 @@ package io.panal.cli.network;
 
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.host.ObjectRemove;
+import io.panal.cli.command.ObjectRemove;
 import java.util.List;
 import java.util.Optional;
 

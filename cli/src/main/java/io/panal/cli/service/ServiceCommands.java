@@ -2,7 +2,7 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.host.ObjectRemove;
+import io.panal.cli.command.ObjectRemove;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;

@@ -301,7 +301,7 @@ class FaultIT {
     }
 
     private List<String> containers(String machine) {
-        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
+        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
                 .out()
                 .lines()
                 .toList();

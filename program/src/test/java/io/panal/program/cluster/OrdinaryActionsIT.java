@@ -199,7 +199,7 @@ class OrdinaryActionsIT {
 
     private JsonObject ask(String... words) {
         try {
-            return JsonObject.list(Json.read(place.panal("one", words).must().getBytes(StandardCharsets.UTF_8)))
+            return JsonObject.list(Json.read(place.docker("one", words).must().getBytes(StandardCharsets.UTF_8)))
                     .getFirst();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

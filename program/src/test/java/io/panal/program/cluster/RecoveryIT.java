@@ -136,7 +136,7 @@ class RecoveryIT {
         assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
                 .contains("shop_db", "shop_wal")
                 .doesNotContain("Never");
-        assertThat(place.panal(WORKER, "ps", "-aq").must())
+        assertThat(place.docker(WORKER, "ps", "-aq").must())
                 .as("the trial is removed")
                 .hasLineCount(1);
         // This machine keeps the network of the repository's server.
@@ -206,7 +206,7 @@ class RecoveryIT {
         String data = place.docker(WORKER, "volume", "inspect", "-f", "{{.Mountpoint}}", "shop_db")
                 .must();
         manager("service", "scale", "shop_db=0");
-        Eventually.is("the task", "", () -> place.panal(WORKER, "ps", "-q").must());
+        Eventually.is("the task", "", () -> place.docker(WORKER, "ps", "-q").must());
         place.inside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data)).must();
         manager("service", "scale", "-d", "shop_db=1");
 

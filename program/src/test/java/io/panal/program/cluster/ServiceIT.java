@@ -146,7 +146,7 @@ class ServiceIT {
         create("--replicas", "1", "--restart-delay", "100ms");
         String machine = cluster.machinesOf(NAME).getFirst();
         String killed = containers(machine).getFirst();
-        place.panal(machine, "kill", killed).must();
+        place.docker(machine, "kill", killed).must();
         String next = awaitAnother(killed);
 
         place.docker(cluster.machinesOf(NAME).getFirst(), "rm", "-f", next).must();
@@ -192,7 +192,7 @@ class ServiceIT {
 
     /// The service's running tasks.
     private List<String> containers(String machine) {
-        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
+        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
                 .must()
                 .lines()
                 .toList();

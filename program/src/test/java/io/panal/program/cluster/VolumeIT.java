@@ -296,7 +296,7 @@ class VolumeIT {
 
         place.docker("one", "stack", "rm", "shop").must();
 
-        Eventually.is("the tasks", "", () -> place.panal(owner, "ps", "-aq").must());
+        Eventually.is("the tasks", "", () -> place.docker(owner, "ps", "-aq").must());
         assertThat(owner()).isEqualTo(owner);
         place.panal("one", "volume", "rm", "shop_db").must();
         assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");

@@ -268,7 +268,7 @@ class WorkloadIT {
     }
 
     private List<String> containers(String machine, String service) {
-        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + service + ".")
+        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + service + ".")
                 .must()
                 .lines()
                 .toList();

@@ -1,9 +1,5 @@
-package io.panal.cli.host;
+package io.panal.cli.command;
 
-import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.Session;
-import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
@@ -23,15 +19,8 @@ public record ObjectRemove(String path) implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : arguments.operands()) {
-            RequestPath query = RequestPath.of(path, reference);
-            if (arguments.isOn("force") && path.equals("/containers/")) {
-                query.with("force", 1);
-            }
-            if (arguments.isOn("volumes")) {
-                query.with("v", 1);
-            }
             try {
-                session.engine().delete(query.toString());
+                session.engine().delete(RequestPath.of(path, reference).toString());
                 session.out().println(reference);
             } catch (RefusedException refused) {
                 if (refused.isNotFound() && arguments.isOn("force")) {
