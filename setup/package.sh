@@ -114,7 +114,7 @@ rm -rf "$home"/examples/*/*/target
 cp -RL "$built/page" "$home/page"
 ln -s panal "$home/docker-machine"
 [ -z "$commit" ] || echo "$commit" >"$home/commit"
-cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$tree/setup/package/hold-lookups" "$home/"
+cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$home/"
 # Natives of other systems and processors, which nobody here can load, and Netty's OpenSSL, for Java's own TLS is used.
 for jar in "$home"/lib/*.jar; do
     zip -q -d "$jar" '*.dll' '*.jnilib' '*.dylib' '*netty_tcnative*' '*.proto' 'META-INF/maven/*' "$foreign" >/dev/null || [ $? -eq 12 ] || fail "cannot rewrite $jar"

@@ -4,8 +4,8 @@
 #   former.sh CACHE DIRECTORY     builds in DIRECTORY, unless CACHE has the package
 set -eu
 
-# 0.1.0 has no tag. Later commits still have its number, but already changes of the next release. A tag may stand here too.
-FORMER=60360c80876919c10569c71812926a0b25c6b6b1
+# 0.2.0 has no tag. Later commits still have its number, but already changes of the next release. A tag may stand here too.
+FORMER=20645b03740a0e6493b7a439ea02d5b0e84d9d14
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 . "$tree/setup/host.sh"

@@ -168,7 +168,7 @@ final class SimulatedAgent {
         period = assignments.heartbeat();
         volumes.ordered(assignments.volumes());
         hear(new AgentEvent.Ordered(session, assignments));
-        member.accept(assignments.memberOrders());
+        assignments.membership().ifPresent(member);
         follow(assignments.trust());
     }
 

@@ -53,7 +53,7 @@ final class RouteSettings implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        // Docker, and a manager of Panal 0.1.0, would store the labels and do nothing.
+        // Docker would store the labels and do nothing.
         boolean isWaiting = session.engine().list("/panal/routes").stream()
                 .anyMatch(route -> !route.text("Problem").isEmpty());
         JsonObject swarm = session.engine().get("/swarm");

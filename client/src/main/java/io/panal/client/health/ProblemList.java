@@ -19,7 +19,7 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     private static final int PRINTED_MAX = 5;
 
     /// @param isFresh whether the daemon checks its host again first
-    /// @return empty for Docker, and for Panal 0.1.0
+    /// @return empty for Docker
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
             JsonObject answer = engine.get("/panal/problems" + (isFresh ? "?fresh=1" : ""));

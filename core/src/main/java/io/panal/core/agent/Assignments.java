@@ -16,9 +16,9 @@ import java.util.function.UnaryOperator;
 /// @param network the wanted configuration of the node's kernel
 /// @param managers the managers' addresses, host:port
 /// @param heartbeat how often the node must send a heartbeat
-/// @param role the node's role from now on, for release 0.1.0
+/// @param role the node's role from now on
 /// @param trust the root certificates that the node should trust, and the issuer of its own certificate
-/// @param membership empty from release 0.1.0; read [#memberOrders]
+/// @param membership the leader's orders always have it
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -35,10 +35,6 @@ public record Assignments(
         managers = List.copyOf(managers);
     }
 
-    public Membership.Orders memberOrders() {
-        Membership.Phase phase = role == Node.Role.MANAGER ? Membership.Phase.VOTER : Membership.Phase.WORKER;
-        return membership.orElseGet(() -> new Membership.Orders(phase, 0, Optional.empty()));
-    }
 
     Assignments withFiles(UnaryOperator<String> change) {
         return new Assignments(

@@ -36,7 +36,7 @@ public sealed interface Downward {
     /// The log contains the node's [Upward.Parting] or [Upward.Farewell].
     record Released() implements Downward {}
 
-    /// Comes instead of [Welcome], because another host has this node's identity. Never sent to release 0.1.0.
+    /// Comes instead of [Welcome], because another host has this node's identity.
     ///
     /// @param address of that host
     /// @param isAlive whether it has been heard since this host first asked; if not, this host asks again

@@ -12,20 +12,7 @@ import java.util.function.UnaryOperator;
 /// A message lists the content of each secret and config once, and its tasks have the position in that list. Otherwise
 /// fifty tasks with a config of 1 MB would exceed the size of a message.
 public final class LastOrders {
-    private final boolean repeatsOverlays;
-    private final boolean repeatsBackends;
     private Optional<Assignments> last = Optional.empty();
-
-    public LastOrders() {
-        repeatsOverlays = false;
-        repeatsBackends = false;
-    }
-
-    /// At the leader, for a node that may be of an older release.
-    public LastOrders(Upward.Hello node) {
-        repeatsOverlays = !node.keepsOverlays();
-        repeatsBackends = !node.keepsBackends();
-    }
 
     /// At the leader: the message that gives the node these orders.
     public Downward told(String session, Assignments next) {
@@ -35,7 +22,7 @@ public final class LastOrders {
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
         if (former.isPresent()) {
-            OrderChanges changes = OrderChanges.between(former.get(), next, repeatsOverlays, repeatsBackends)
+            OrderChanges changes = OrderChanges.between(former.get(), next)
                     .withFiles(numbered);
             return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
         }

@@ -28,8 +28,8 @@ import java.util.function.UnaryOperator;
 /// @param rest the new orders without tasks, volumes, known networks and the nodes' addresses, and without the
 ///   endpoints and services of overlays
 /// @param overlays the overlays whose endpoints or services have changed
-/// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services. If present,
-///   `rest` has no overlays: a node may be in a thousand. Nodes of 0.1.0 need them all there
+/// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services.
+///   `rest` has no overlays: a node may be in a thousand
 /// @param certificates empty if none has changed; `rest` has none
 public record OrderChanges(
         long since,
@@ -54,12 +54,12 @@ public record OrderChanges(
             Difference<Peer, String> peers,
             Difference<Balanced, Id<Service>> services,
             Map<String, Difference<Backend, String>> backends) {
-        private static Members between(Overlay before, Overlay after, boolean repeatsBackends) {
+        private static Members between(Overlay before, Overlay after) {
             Map<String, Difference<Backend, String>> backends = new TreeMap<>();
             var services = Difference.between(before.services(), after.services(), Balanced::id);
             List<Balanced> put = new ArrayList<>();
             for (Balanced service : services.put()) {
-                Optional<Balanced> former = repeatsBackends ? Optional.empty() : find(service, before);
+                Optional<Balanced> former = find(service, before);
                 former.ifPresent(own -> backends.put(
                         service.id().value(), Difference.between(own.backends(), service.backends(), Backend::task)));
                 put.add(former.isPresent() ? service.withBackends(List.of()) : service);
@@ -95,10 +95,8 @@ public record OrderChanges(
         }
     }
 
-    /// @param repeatsOverlays whether the node needs all overlays in `rest`
-    /// @param repeatsBackends whether it needs all backends of a changed service
     static OrderChanges between(
-            Assignments former, Assignments next, boolean repeatsOverlays, boolean repeatsBackends) {
+            Assignments former, Assignments next) {
         List<Overlay> had = former.network().overlays();
         Difference<Overlay, Id<Network>> changed =
                 Difference.between(had, next.network().overlays(), Overlay::id);
@@ -107,7 +105,7 @@ public record OrderChanges(
         for (Overlay overlay : changed.put()) {
             int at = Collections.binarySearch(had, overlay, Comparator.comparing(Overlay::id));
             Overlay before = at < 0 ? bare(overlay) : had.get(at);
-            Members members = Members.between(before, overlay, repeatsBackends);
+            Members members = Members.between(before, overlay);
             if (!members.isEmpty()) {
                 overlays.add(members);
             }
@@ -115,16 +113,15 @@ public record OrderChanges(
                 settings.add(bare(overlay));
             }
         }
-        List<Overlay> repeated = repeatsOverlays ? bare(next.network().overlays()) : List.of();
         return new OrderChanges(
                 former.generation(),
-                with(next, List.of(), List.of(), new Lists(repeated, List.of(), List.of(), List.of())),
+                with(next, List.of(), List.of(), new Lists(List.of(), List.of(), List.of(), List.of())),
                 Difference.between(former.tasks(), next.tasks(), Assignment::task),
                 Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
                 overlays,
                 Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()),
-                repeatsOverlays ? Optional.empty() : Optional.of(new Difference<>(settings, changed.gone())),
+                Optional.of(new Difference<>(settings, changed.gone())),
                 Optional.of(Difference.between(
                                 former.network().https().certificates(),
                                 next.network().https().certificates(),
@@ -153,8 +150,7 @@ public record OrderChanges(
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
         List<Overlay> next = new ArrayList<>();
-        for (Overlay overlay : settings.map(own -> own.on(former.network().overlays(), Overlay::id))
-                .orElse(rest.network().overlays())) {
+        for (Overlay overlay : settings.orElseThrow().on(former.network().overlays(), Overlay::id)) {
             Overlay before = carried.getOrDefault(overlay.id(), overlay);
             Members members = changed.get(overlay.id());
             next.add(
@@ -179,9 +175,6 @@ public record OrderChanges(
                 lists);
     }
 
-    private static List<Overlay> bare(List<Overlay> overlays) {
-        return overlays.stream().map(OrderChanges::bare).toList();
-    }
 
     private static Map<Id<Network>, Overlay> overlays(Assignments orders) {
         Map<Id<Network>, Overlay> overlays = new TreeMap<>();

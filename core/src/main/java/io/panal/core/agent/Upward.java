@@ -18,9 +18,7 @@ public sealed interface Upward {
     ///
     /// @param address at which other nodes reach this one; if empty, the leader uses the connection's address
     /// @param managerAddress its address for consensus, host:port; empty on a worker
-    /// @param keepsOverlays whether it understands [OrderChanges#settings]; false for 0.1.0
-    /// @param keepsBackends whether it understands [OrderChanges.Members#backends]
-    /// @param report empty from 0.1.0
+    /// @param keepsOverlays always true, as is `keepsBackends`; a leader of 0.2.0 reads both
     record Hello(
             Node.Description description,
             String address,
@@ -45,14 +43,14 @@ public sealed interface Upward {
         }
     }
 
-    /// Replaces the report of the greeting. Only for a leader whose orders have a membership.
+    /// Replaces the report of the greeting.
     record OfMembership(Membership.Report report) implements Upward {
         public OfMembership {
             Objects.requireNonNull(report, "a message about the membership needs a report");
         }
     }
 
-    /// @param clock of the node; empty from 0.1.0
+    /// @param clock of the node
     record Heartbeat(Optional<Instant> clock) implements Upward {
         public Heartbeat() {
             this(Optional.empty());

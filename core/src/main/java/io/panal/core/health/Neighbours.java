@@ -59,8 +59,6 @@ public final class Neighbours {
                 .flatMap(own -> own.addresses().stream())
                 .findFirst()
                 .map(cidr -> cidr.split("/", 2)[0])
-                // The firewall of release 0.1.0 may drop a probe through the tunnel.
-                .filter(_ -> node.membership().report().isPresent())
                 .orElse("");
         return new Surroundings.Peer(node.id(), node.hostname(), node.status().addr(), node.transferPort(), tunnelled);
     }

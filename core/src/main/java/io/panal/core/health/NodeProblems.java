@@ -113,13 +113,7 @@ final class NodeProblems {
                 && (saysWhy(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
             return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
         }
-        return node.membership().report().isPresent()
-                ? Optional.empty()
-                : Optional.of(Condition.note(
-                        Kind.NODES,
-                        "nothing is known about the host of node %s, whose release reports no conditions"
-                                .formatted(name),
-                        "upgrade it"));
+        return Optional.empty();
     }
 
     private static boolean saysWhy(Node node) {

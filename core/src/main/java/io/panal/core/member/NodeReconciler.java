@@ -30,7 +30,7 @@ public final class NodeReconciler {
         disk = facts.disk();
         keys = facts.keys();
         long own = disk.log().map(Membership.LogId::generation).orElse(0L);
-        orders = facts.orders().filter(given -> !given.knowsPhases() || given.generation() >= own);
+        orders = facts.orders().filter(given -> given.generation() >= own);
     }
 
     /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
@@ -154,16 +154,12 @@ public final class NodeReconciler {
             case CLOSED, FAILED -> Step.OPEN_LOG;
             case FULL_DISK -> disk.hasRoom() ? Step.OPEN_LOG : Wait.ROOM;
             case DAMAGED -> wantsVote() ? Step.REPLACE_LOG : Wait.QUORUM;
-            case REMOVED -> wantsVote() ? afterRemoval() : Wait.DISMISSAL;
+            case REMOVED -> wantsVote() ? Step.OPEN_LOG : Wait.DISMISSAL;
             case UNLISTED -> wantsVote() ? Step.ASK_FOR_VOTE : Wait.NOTHING;
             case LISTED -> isIn(Phase.JOINING) ? Step.ASK_FOR_VOTE : Wait.NOTHING;
         };
     }
 
-    /// Release 0.1.0 dismisses no log, and never adds a removed one again.
-    private Step afterRemoval() {
-        return orders.orElseThrow().knowsPhases() ? Step.OPEN_LOG : Step.REPLACE_LOG;
-    }
 
     private Next certificate(Instant now) {
         if (!keys.validity().includes(now)) {
@@ -182,14 +178,12 @@ public final class NodeReconciler {
                 : Step.RENEW_CERTIFICATE;
     }
 
-    /// A worker's certificate would silence the log. Release 0.1.0 gives one only after the member's removal.
+    /// A worker's certificate would silence the log.
     private Node.Role wantedRole() {
         if (wantsVote()) {
             return Node.Role.MANAGER;
         }
-        boolean awaitsDismissal =
-                disk.hasLog() && orders.filter(Membership.Orders::knowsPhases).isPresent();
-        return isIn(Phase.WORKER) && !awaitsDismissal ? Node.Role.WORKER : keys.role();
+        return isIn(Phase.WORKER) && !disk.hasLog() ? Node.Role.WORKER : keys.role();
     }
 
     private boolean wantsVote() {

@@ -69,7 +69,7 @@ public final class SessionAdmission {
                 && Collections.disjoint(had, hello.description().hostAddresses());
     }
 
-    /// Release 0.1.0 names no host.
+    /// A node that has never connected has no host.
     private static boolean areTwo(String host, String other) {
         return !host.isEmpty() && !other.isEmpty() && !host.equals(other);
     }

@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -11,7 +10,6 @@ import java.util.Optional;
 /// @param id the host name
 /// @param order under way at an authority; the next leader continues it
 /// @param failure of the last attempt; empty after a success
-@Since("0.2.0")
 public record Certificate(
         Id<Certificate> id, Meta meta, Optional<Issued> issued, Optional<Order> order, Optional<Failure> failure)
         implements Stored<Certificate> {

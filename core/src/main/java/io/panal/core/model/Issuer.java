@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 
 /// The keys with which the swarm gets [Certificate]s. The state has one such object from the first route on.
 ///
@@ -8,7 +7,6 @@ import io.panal.core.codec.Since;
 /// @param rootKey PEM; never shown by the API
 /// @param accountKeys PEM of the public and the private key of the account at any ACME directory; never shown
 /// @param thumbprint of the account's key (RFC 7638), with which nodes answer challenges
-@Since("0.2.0")
 public record Issuer(
         Id<Issuer> id, Meta meta, String rootCertificate, String rootKey, String accountKeys, String thumbprint)
         implements Stored<Issuer> {

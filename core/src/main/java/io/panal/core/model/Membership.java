@@ -9,12 +9,10 @@ import java.util.Optional;
 
 /// A node's place among the managers, as the leader has observed it. Only the leader writes it.
 ///
-/// Release 0.1.0 drops this record, and the next newer leader derives it again. So it needs no `Since`.
-///
 /// @param member the node's log that has a vote
 /// @param reachable whether that member answers the leader's Raft messages
 /// @param dismissed the node's last log that will never vote again
-/// @param report empty until the node connects, and for release 0.1.0
+/// @param report empty until the node connects
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Membership(
         Phase phase, Optional<LogId> member, boolean reachable, Optional<LogId> dismissed, Optional<Report> report) {
@@ -86,12 +84,9 @@ public record Membership(
 
     /// What the leader tells a node about its role.
     ///
-    /// @param generation of the leader's log; 0 from release 0.1.0, which knows only roles and dismisses no log
+    /// @param generation of the leader's log
     /// @param dismissed the node erases this log. That is committed and final, so even a deposed leader may say it
     public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {
-        public boolean knowsPhases() {
-            return generation > 0;
-        }
     }
 
     public boolean hasVote() {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// @param status whether the node is reachable; only the dispatcher changes it
 /// @param managerAddress its address for consensus, host:port; empty on a worker
 /// @param attachments its own addresses in overlay networks, chosen by the allocator
-/// @param observed empty until a leader after 0.1.0 has written it; read [#membership]
+/// @param observed empty until the leader has written it; read [#membership]
 /// @param specSince the first version with this spec; empty until that is stored
 @JsonInclude(Include.NON_EMPTY)
 public record Node(

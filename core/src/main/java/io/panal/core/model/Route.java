@@ -1,7 +1,6 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.panal.core.codec.Since;
 import io.panal.core.text.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
 /// @param host in lower case; `*.example.com` stands for one more label
 /// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
 ///     `/apiary`, and `/api$` covers nothing below it
-@Since("0.2.0")
 public record Route(
         String host,
         String path,

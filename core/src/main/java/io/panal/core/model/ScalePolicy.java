@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import io.panal.core.text.Durations;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -17,7 +16,6 @@ import java.util.regex.Pattern;
 /// @param target the load for each task, in the measure's unit; infinite for a service that only sleeps and wakes
 /// @param idle the time without a request after which it sleeps
 /// @param cooldown how long the load must stay low before tasks are removed
-@Since("0.2.0")
 public record ScalePolicy(long min, long max, Measure measure, double target, Duration idle, Duration cooldown) {
     public static final String PREFIX = "io.panal.scale.";
     public static final String MIN = PREFIX + "min";

@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +7,6 @@ import java.util.Optional;
 /// Somebody who reaches the Engine API with a key of their own. An id is never used again, and a name may be.
 ///
 /// @param isRemoved the record stays until its key has expired, so that a refusal can say why
-@Since("0.2.0")
 public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, boolean isRemoved)
         implements Stored<User> {
     /// The TCP port at which managers answer users.

@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -9,7 +8,6 @@ import java.util.stream.Stream;
 /// @param certificate PEM
 /// @param key PEM; never shown by the API
 /// @param hosts further names and addresses under which users reach managers
-@Since("0.2.0")
 public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate, String key, List<String> hosts)
         implements Stored<UserAuthority> {
     public static final Id<UserAuthority> ID = new Id<>("users");

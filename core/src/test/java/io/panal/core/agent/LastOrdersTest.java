@@ -29,32 +29,6 @@ class LastOrdersTest {
     private final LastOrders manager = new LastOrders();
     private final LastOrders node = new LastOrders();
 
-    @Test
-    void aNodeOfTheFirstReleaseGetsAllItsOverlaysEachTime() {
-        record FirstHello(Node.Description description, String address, String managerAddress) {}
-        var description = new Node.Description(
-                "old",
-                new TaskSpec.Platform("x86_64", "linux"),
-                new TaskSpec.Resources(0, 0, List.of()),
-                new Node.Engine("0.1.0", Map.of(), List.of()),
-                new Node.TlsInfo("", "", ""),
-                List.of());
-        byte[] greeting = Codec.BINARY.write(Map.of("Hello", new FirstHello(description, "", "")));
-        var hello = (Upward.Hello) Codec.BINARY.read(greeting, Upward.class);
-        LastOrders leader = new LastOrders(hello);
-        heard(leader.told("session", any(1)));
-
-        for (int generation = 2; generation < 50; generation++) {
-            Assignments next = any(generation);
-            var news = (Downward.Changes) leader.told("session", next);
-
-            assertThat(news.changes().rest().network().overlays())
-                    .hasSameSizeAs(next.network().overlays());
-            assertThat(news.changes().overlays())
-                    .allMatch(members -> members.backends().isEmpty());
-            assertThat(heard(news)).isEqualTo(next);
-        }
-    }
 
     private static Downward carried(Downward word) {
         return Codec.BINARY.read(Codec.BINARY.write(word), Downward.class);

@@ -40,17 +40,6 @@ class MixedReleasesTest {
         return View.EMPTY.after(new Batch(Instant.EPOCH, nodes));
     }
 
-    @Test
-    void routesNeedTheSecondRelease() {
-        var create = new Command.CreateService(
-                new Id<>("web"),
-                FakeCluster.replicated("web", 1, "web", ", \"Labels\": {\"io.panal.https\": \"a.test:80\"}"),
-                "");
-
-        assertThat(MixedReleases.refusal(create, swarm("0.2.0", "0.1.0")).toString())
-                .contains("node-2 runs 0.1.0");
-        assertThat(MixedReleases.refusal(create, swarm("0.2.0", "0.2.0"))).isEmpty();
-    }
 
     @Test
     void whatANodeWouldReadPastIsRefusedUntilItIsUpgraded() {

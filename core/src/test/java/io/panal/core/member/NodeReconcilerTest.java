@@ -39,11 +39,9 @@ class NodeReconcilerTest {
             phase=WORKER role=WORKER member=CLOSED dismissed=n.1/1       | DISMISSAL
             phase=JOINING member=CLOSED dismissed=n.1/2                  | ERASE_LOG
             phase=WORKER log=- member=CLOSED seat=false locked=true      | UNLOCK_KEYS
-            phase=WORKER generation=0                                    | GET_WORKER_CERTIFICATE
             phase=WORKER generation=1                                    | NOTHING
             phase=WORKER generation=3 member=CLOSED                      | KEEP_FORMER_LOG
             phase=- proven=3 member=CLOSED                               | KEEP_FORMER_LOG
-            member=REMOVED generation=0                                  | REPLACE_LOG
             proven=2                                                     | NOTHING
             member=FULL_DISK room=false                                  | ROOM
             member=FULL_DISK                                             | OPEN_LOG

@@ -325,7 +325,7 @@ public final class ServiceTable {
     }
 
     /// While the daemon restarts, the kernel refuses queries, and a lookup would fail at once. A client that gets
-    /// no answer asks again. `setup/package/hold-lookups` adds the same rules for a daemon of 0.1.0.
+    /// no answer asks again.
     private static void dropRefusals(Nftables table, byte[] resolver) {
         table.chain("refusing", "filter", Nftables.Hook.OUTPUT, 0);
         Expression[] fromResolver =

@@ -180,17 +180,15 @@ class ServiceNamesTest {
         assertThat(resolve("tasks.web", A)).containsExactly("10.0.1.12");
     }
 
-    /// The C library asks while no daemon runs. A daemon of 0.1.0 has no rules for this, and leaves no names.
-    @ParameterizedTest(name = "{0} with {1}, after 0.1.0: {2}")
+    /// The C library asks while no daemon runs.
+    @ParameterizedTest(name = "{0} with {1}, names lost: {2}")
     @CsvSource({"web, udp, false", "web, use-vc, false", "web.app, udp, true", "web, use-vc, true"})
-    void aLookupDuringARestartIsAnsweredByTheNextDaemon(String name, String option, boolean isFirstRelease)
+    void aLookupDuringARestartIsAnsweredByTheNextDaemon(String name, String option, boolean areNamesLost)
             throws Exception {
         String inside = "--net=" + client.path();
         first.close();
-        if (isFirstRelease) {
+        if (areNamesLost) {
             Files.delete(hosts.runDirectory(1).resolve("network/names"));
-            Hosts.run("nsenter", inside, "nft", "flush", "chain", "ip", "panal_names", "refusing");
-            Hosts.run("../setup/package/hold-lookups", hosts.runDirectory(1).toString());
         }
         Path resolvConf = hosts.runDirectory(1).resolve("resolv.conf");
         Files.writeString(resolvConf, "nameserver 127.0.0.11\noptions ndots:0 timeout:1 attempts:5 " + option + "\n");
@@ -204,7 +202,7 @@ class ServiceNamesTest {
         }
 
         Dataplane next = hosts.dataplane(1);
-        if (isFirstRelease) {
+        if (areNamesLost) {
             assertThat(lookup.waitFor(1200, TimeUnit.MILLISECONDS))
                     .as("the query waits for the orders")
                     .isFalse();

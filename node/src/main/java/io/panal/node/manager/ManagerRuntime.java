@@ -472,7 +472,7 @@ public final class ManagerRuntime implements AutoCloseable {
             from.close("another host may have this node's identity");
             return;
         }
-        sessions.put(session, new SessionOrders(from, new LastOrders(hello)));
+        sessions.put(session, new SessionOrders(from, new LastOrders()));
         opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session

@@ -83,7 +83,7 @@ final class LeaderContact {
         Heard before = heard();
         leader = by;
         isOpen = true;
-        orders = Optional.of(given.memberOrders());
+        orders = given.membership();
         trust = given.trust();
         managers = given.managers().isEmpty() ? managers : given.managers();
         if (!heard().equals(before)) {

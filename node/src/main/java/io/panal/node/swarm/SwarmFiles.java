@@ -64,17 +64,14 @@ record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certific
         }
     }
 
-    /// Release 0.1.0 knows one intent, as the file `leaving`.
     StoredIntent intent() throws IOException {
-        var otherwise = new StoredIntent(file("leaving").read().isPresent() ? Intent.LEAVE : Intent.NONE);
         return file("intent")
                 .load()
                 .map(bytes -> Codec.JSON.read(bytes, StoredIntent.class))
-                .orElse(otherwise);
+                .orElse(new StoredIntent(Intent.NONE));
     }
 
     void save(StoredIntent intent) throws IOException {
-        file("leaving").remove();
         if (intent.kind() == Intent.NONE) {
             file("intent").remove();
         } else {

@@ -24,9 +24,9 @@ import java.util.Optional;
 
 /// Reads tasks' logs, from this host or from the task's node.
 ///
-/// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is one line, as 0.1.0
-/// sends and expects it, or a pack: the byte 2, and then lines, each after its length (4).
-/// Whoever takes packs first gets the byte 3 and the log's attributes, if it has any.
+/// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is a pack:
+/// the byte 2, and then lines, each after its length (4).
+/// The reader first gets the byte 3 and the log's attributes, if it has any.
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
@@ -45,7 +45,7 @@ public final class SwarmLogs implements TaskLogs {
     private final Containers containers;
 
     /// @param container id of the container whose log is read
-    /// @param takesPacks false for a manager of 0.1.0
+    /// @param takesPacks always true; a node of 0.2.0 reads it
     record Wanted(String container, LogQuery query, boolean takesPacks) {}
 
     public SwarmLogs(SwarmNode swarm, Containers containers) {
@@ -96,11 +96,7 @@ public final class SwarmLogs implements TaskLogs {
                     StandardCharsets.UTF_8.decode(message.position(1)).toString());
             return;
         }
-        if (!message.hasRemaining() || message.get(0) != PACK) {
-            pass(message, receiver);
-            return;
-        }
-        if (message.remaining() > PACK_BYTES) {
+        if (!message.hasRemaining() || message.get(0) != PACK || message.remaining() > PACK_BYTES) {
             throw new IOException(NO_LINE);
         }
         for (int at = 1; at < message.limit(); ) {
@@ -133,7 +129,7 @@ public final class SwarmLogs implements TaskLogs {
         // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
         Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
         try {
-            Sender sender = new Sender(stream, wanted.takesPacks());
+            Sender sender = new Sender(stream);
             read(containers, wanted, sender);
             sender.pause();
         } finally {
@@ -160,12 +156,10 @@ public final class SwarmLogs implements TaskLogs {
     /// Collects lines until the log pauses, because a message costs far more than a line.
     static final class Sender implements LogReceiver {
         private final ByteStream stream;
-        private final boolean packs;
         private final ByteArrayOutputStream pack = new ByteArrayOutputStream();
 
-        Sender(ByteStream stream, boolean packs) {
+        Sender(ByteStream stream) {
             this.stream = stream;
-            this.packs = packs;
         }
 
         @Override
@@ -177,10 +171,6 @@ public final class SwarmLogs implements TaskLogs {
                     .putLong(time.getEpochSecond())
                     .putInt(time.getNano())
                     .put(text.duplicate());
-            if (!packs) {
-                send(Arrays.copyOfRange(counted, Integer.BYTES, counted.length));
-                return;
-            }
             if (pack.size() + counted.length > PACK_BYTES) {
                 pause();
             }
@@ -193,7 +183,7 @@ public final class SwarmLogs implements TaskLogs {
         /// Attributes that are longer than any line may be are left out, so that the lines still arrive.
         @Override
         public void attributes(String details) throws IOException {
-            if (packs && !details.isEmpty() && details.length() < LINE_BYTES_MAX) {
+            if (!details.isEmpty() && details.length() < LINE_BYTES_MAX) {
                 send(((char) ATTRIBUTES + details).getBytes(StandardCharsets.UTF_8));
             }
         }

@@ -150,7 +150,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         return hello;
     }
 
-    /// Tells the leader what has changed. Only a report can change within a session, and release 0.1.0 takes none.
+    /// Tells the leader what has changed. Only a report can change within a session.
     synchronized void describe(Upward.Hello given) {
         var next = new Upward.Hello(
                 given.description(),
@@ -163,12 +163,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
         if (!next.description().equals(said.description()) || !next.address().equals(said.address())) {
             reconnect("this node has changed");
-        } else if (heard.orders().orElseThrow().knowsPhases()) {
-            outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
-        } else if (next.managerAddress().equals(said.managerAddress())) {
-            return;
         } else {
-            reconnect("this manager has moved");
+            outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
         }
         said = next;
     }

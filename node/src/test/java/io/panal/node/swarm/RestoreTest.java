@@ -3,6 +3,7 @@ package io.panal.node.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.api.Standing;
+import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.LocalNetworks;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +72,7 @@ class RestoreTest {
     @Test
     void anInterruptedLeaveIsCompletedAtTheNextStart() throws Exception {
         Path swarm = folder.resolve("data").resolve("swarm");
-        new DurableFile(swarm.resolve("leaving")).save(new byte[0]);
+        new DurableFile(swarm.resolve("intent")).save(Codec.JSON.write(Map.of("Kind", "LEAVE")));
         new MembershipFile(swarm.resolve("seat"))
                 .save(new MembershipFile.Details(
                         "c", "n", false, "", "10.0.0.1:2377", "10.0.0.1", List.of("10.0.0.2:2377"), Optional.empty()));

@@ -27,7 +27,7 @@ class SwarmLogsTest {
     @ParameterizedTest(name = "{0} bytes, second {1}")
     @CsvSource({"9, 0", "100000, 0", "20, 9223372036854775807", "20, -9223372036854775807"})
     void aMalformedLineFailsTheLog(int bytes, long second) {
-        ByteBuffer line = ByteBuffer.allocate(bytes).putLong(1, second);
+        ByteBuffer line = ByteBuffer.allocate(5 + bytes).put(0, (byte) 2).putInt(1, bytes).putLong(6, second);
 
         assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(line, (_, _, _) -> {}));
     }
@@ -40,11 +40,10 @@ class SwarmLogsTest {
         assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(pack, (_, _, _) -> {}));
     }
 
-    @ParameterizedTest(name = "packs: {0}")
-    @CsvSource({"true, 3", "false, 5000"})
-    void allLinesArriveInTheirOrder(boolean packs, int messages) throws IOException {
+    @Test
+    void allLinesArriveInTheirOrder() throws IOException {
         var link = new Sent(new ArrayList<>());
-        var sender = new SwarmLogs.Sender(link, packs);
+        var sender = new SwarmLogs.Sender(link);
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 5000; i++) {
             LogStream stream = LogStream.values()[i % 2];
@@ -60,18 +59,13 @@ class SwarmLogsTest {
                     (stream, time, text) -> read.add("%s %s %s".formatted(stream, time, UTF_8.decode(text))));
         }
         assertThat(read).isEqualTo(written);
-        assertThat(link.messages()).hasSize(messages);
+        assertThat(link.messages()).hasSize(3);
     }
 
-    /// A manager of 0.1.0 would take them for a line.
-    @ParameterizedTest(name = "packs: {0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            true  | asdf=a+b,task=true,zone=1 line
-            false | task=true line
-            """)
-    void attributesReachAManagerThatKnowsThemButNeverReplaceItsOwn(boolean packs, String shown) throws Exception {
+    @Test
+    void attributesReachAManagerButNeverReplaceItsOwn() throws Exception {
         var link = new Sent(new ArrayList<>());
-        var sender = new SwarmLogs.Sender(link, packs);
+        var sender = new SwarmLogs.Sender(link);
         sender.attributes("asdf=a b,task=forged,zone=1");
         sender.line(LogStream.STDOUT, Instant.EPOCH, UTF_8.encode("line"));
         sender.pause();
@@ -81,22 +75,10 @@ class SwarmLogsTest {
         for (byte[] message : link.messages()) {
             SwarmLogs.unpack(ByteBuffer.wrap(message), lines);
         }
-        assertThat(out.toString(UTF_8)).isEqualTo(shown);
+        assertThat(out.toString(UTF_8)).isEqualTo("asdf=a+b,task=true,zone=1 line");
     }
 
-    /// The request of 0.1.0.
-    record FirstWanted(String container, LogQuery query) {}
 
-    @Test
-    void theFirstReleaseAndThisOneUnderstandEachOthersRequests() {
-        var first = new FirstWanted("web", LogQuery.all());
-
-        assertThat(Codec.BINARY.read(Codec.BINARY.write(first), SwarmLogs.Wanted.class))
-                .isEqualTo(new SwarmLogs.Wanted("web", LogQuery.all(), false));
-        assertThat(Codec.BINARY.read(
-                        Codec.BINARY.write(new SwarmLogs.Wanted("web", LogQuery.all(), true)), FirstWanted.class))
-                .isEqualTo(first);
-    }
 
     private record Sent(List<byte[]> messages) implements ByteStream {
         @Override

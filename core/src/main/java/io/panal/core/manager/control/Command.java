@@ -2,7 +2,6 @@ package io.panal.core.manager.control;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.panal.core.codec.Since;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -182,11 +181,9 @@ public sealed interface Command {
 
     record RemoveConfig(Id<Config> id) implements Command {}
 
-    @Since("0.2.0")
     record CreateIssuer(Issuer issuer) implements Command {}
 
     /// Replaces and deletes records. Each has the version on which it is based.
-    @Since("0.2.0")
     record StoreCertificates(List<Certificate> put, List<Certificate> gone) implements Command {
         public StoreCertificates {
             put = List.copyOf(put);
@@ -203,6 +200,5 @@ public sealed interface Command {
     record PutUserAuthority(UserAuthority authority) implements Command {}
 
     /// A command of a user who is no administrator. The leader judges it by the state that it would change.
-    @Since("0.2.0")
     record OfUser(Id<User> user, Command command) implements Command {}
 }

@@ -22,8 +22,6 @@ public final class MixedReleases {
     public static Optional<Answer> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> Release.neededBy(routes(command, view)))
-                .or(() -> spec(command).flatMap(ServiceSpec::scalePolicy).flatMap(Release::neededBy))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()
@@ -41,20 +39,6 @@ public final class MixedReleases {
         };
     }
 
-    /// The routes that a command gives to services.
-    private static List<Route> routes(Object command, View view) {
-        return switch (command) {
-            case Command.CreateService create -> Routes.of(create.spec(), view);
-            case Command.UpdateService update -> Routes.of(update.spec(), view);
-            case Command.UpdateCluster update
-            when !view.httpsSettings().readsTraefikLabels()
-                    && new HttpsSettings(update.spec().labels()).readsTraefikLabels() ->
-                view.servicesClaimingRoutes().stream()
-                        .flatMap(own -> own.spec().routeClaim().routes().stream())
-                        .toList();
-            default -> List.of();
-        };
-    }
 
     private static String release(Node node) {
         return node.description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);

@@ -1,7 +1,6 @@
 package io.panal.core.manager.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.panal.core.codec.Since;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.util.Map;
@@ -31,7 +30,7 @@ public sealed interface VolumeRequest {
             String repository,
             String source,
             String snapshot,
-            @Since("0.2.0") Map<String, String> companions,
+            Map<String, String> companions,
             boolean isAlone)
             implements VolumeRequest {}
 
@@ -39,13 +38,11 @@ public sealed interface VolumeRequest {
     ///
     /// @param id of the transfer
     /// @param copies the names of local volumes, by the volumes that they replace
-    @Since("0.2.0")
     record Adopt(String id, Id<Node> node, Map<String, String> copies) implements VolumeRequest {}
 
     /// Checks its last good backup.
     ///
     /// @param command if empty, that in the volume's labels
-    @Since("0.2.0")
     record Verify(String id, String repository, String command) implements VolumeRequest {}
 
     /// @param id of the backup
