@@ -1,6 +1,7 @@
 package io.panal.machines;
 
 import io.panal.core.ProgressTimeout;
+import io.panal.machines.host.InitScript;
 import io.panal.machines.host.LocalHost;
 import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
@@ -59,7 +60,7 @@ final class MachineReadiness {
                 return;
             } catch (IOException notYet) {
                 var log = log();
-                var ends = log.split("machine: the daemon ended", -1).length - 1;
+                var ends = log.split("machine: " + InitScript.DAEMON_ENDED, -1).length - 1;
                 if (ends >= FAILED_STARTS) {
                     throw refusal("ended %d times".formatted(ends), log, notYet);
                 }

@@ -5,6 +5,7 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Problem;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions;
@@ -29,11 +30,6 @@ final class EarlyRefusals {
     /// @return a sentence for each problem
     static List<String> of(CurrentStack present, TargetStack target) {
         List<String> refusals = new ArrayList<>();
-        for (TargetStack.Outside other : target.outside()) {
-            if (!present.outside(other.kind()).containsKey(other.name())) {
-                refusals.add(missing(other));
-            }
-        }
         for (ObjectKind kind : ObjectKind.FILES) {
             target.of(kind).forEach(file -> size(kind, file, refusals));
         }
@@ -203,14 +199,22 @@ final class EarlyRefusals {
         return remarks;
     }
 
+    /// The external objects that the swarm lacks, each with its place in the file.
+    static List<Problem> missing(CurrentStack present, TargetStack target) {
+        return target.outside().stream()
+                .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
+                .map(other -> new Problem(other.place(), "", missing(other)))
+                .toList();
+    }
+
     private static String missing(TargetStack.Outside other) {
         String create = switch (other.kind()) {
             case NETWORK -> "network create --driver overlay " + other.name();
             case SECRET -> "secret create " + other.name() + " FILE";
             case CONFIG -> "config create " + other.name() + " FILE";
         };
-        return "%s: external %s %s does not exist; create it with `panal %s`"
-                .formatted(other.place(), other.kind().word(), other.name(), create);
+        return "external %s %s does not exist; create it with `panal %s`"
+                .formatted(other.kind().word(), other.name(), create);
     }
 
     private static void size(ObjectKind kind, JsonObject file, List<String> refusals) {

@@ -32,7 +32,6 @@ public final class Rollout {
     private static final int LONGEST_ERROR = 75;
     private static final int CRASH_LOOP = 3;
     private static final int INTERRUPTED = 130;
-    private static final Pattern WAITS = Pattern.compile("waits for service (\\S+)");
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -106,19 +105,11 @@ public final class Rollout {
                 if (!standing.failure().isEmpty()) {
                     return true;
                 }
-                at = awaited(services.getOrDefault(at, JsonObject.empty()), standing);
+                at = services.getOrDefault(at, JsonObject.empty()).text("ServiceStatus.WaitsFor");
             }
             return false;
         }
 
-        /// The name of the service for which its tasks or its update wait; empty if there is none.
-        private static String awaited(JsonObject service, ProgressState standing) {
-            Matcher waits = WAITS.matcher(
-                    standing.lacking().isEmpty()
-                            ? service.text("UpdateStatus.Message")
-                            : standing.lacking().getFirst().getFirst().text("Status.Err"));
-            return waits.lookingAt() ? waits.group(1) : "";
-        }
     }
 
     private boolean look() throws CommandFailure, IOException {

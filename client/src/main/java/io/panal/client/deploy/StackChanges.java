@@ -22,7 +22,7 @@ record StackChanges(
             throws IOException {
         CurrentStack present = CurrentStack.read(requests, target);
         List<String> refusals = EarlyRefusals.of(present, target);
-        if (!refusals.isEmpty()) {
+        if (!refusals.isEmpty() || !EarlyRefusals.missing(present, target).isEmpty()) {
             return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
         FileVersions holders = FileVersions.read(requests, target, present);

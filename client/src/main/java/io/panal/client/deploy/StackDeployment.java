@@ -5,6 +5,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.compose.tree.Problem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// Deploys a stack.
 ///
@@ -46,22 +48,26 @@ public final class StackDeployment {
 
     /// Describes what [#run] would change; empty if nothing.
     public String preview() throws CommandFailure, IOException {
-        Prospect prospect = prospect();
+        Prospect prospect = prospect(look());
         warn(prospect.warnings());
         return prospect.difference();
     }
 
     /// @param difference empty if nothing would change
     /// @param kept objects that are no longer in the file, and stay
-    public record Prospect(String difference, List<String> warnings, List<String> kept) {}
+    /// @param missing refusals that have a place in the file
+    public record Prospect(String difference, List<String> warnings, List<String> kept, List<Problem> missing, List<String> refusals) {}
 
     /// What [#run] would do.
     public Prospect prospect() throws CommandFailure, IOException {
-        StackChanges now = look();
+return prospect(compare());
+}
+
+private Prospect prospect(StackChanges now) {
         return new Prospect(
                 Preview.of(now.changes(), now.volumes()),
                 now.warnings(),
-                now.changes().kept());
+                now.changes().kept(), EarlyRefusals.missing(now.present(), target), now.refusals());
     }
 
     /// @return names of the services that were created or updated
@@ -83,14 +89,21 @@ public final class StackDeployment {
 
     /// @throws CommandFailure if the swarm would refuse something
     private StackChanges look() throws CommandFailure, IOException {
+        StackChanges now = compare();
+        List<String> refusals = Stream.concat(
+                        EarlyRefusals.missing(now.present(), target).stream().map(Problem::toString), now.refusals().stream())
+                .toList();
+        if (!refusals.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", refusals));
+        }
+        return now;
+    }
+
+    private StackChanges compare() throws CommandFailure, IOException {
         Duration deadline = session.elapsed().plus(TIMEOUT);
         while (true) {
             try {
-                StackChanges prospect = StackChanges.of(requests, target, pinning, prune);
-                if (!prospect.refusals().isEmpty()) {
-                    throw CommandFailure.because(String.join("\n", prospect.refusals()));
-                }
-                return prospect;
+                return StackChanges.of(requests, target, pinning, prune);
             } catch (IOException failure) {
                 boolean passes = FailureKind.of(failure) != FailureKind.REFUSED;
                 if (!passes || !mayPass(failure) || session.elapsed().compareTo(deadline) > 0) {

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Place;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.VolumeUse;
@@ -36,7 +37,7 @@ public record TargetStack(
     }
 
     /// @param place the position in the compose file
-    public record Outside(ObjectKind kind, String name, String place) {}
+    public record Outside(ObjectKind kind, String name, Place place) {}
 
     public static TargetStack of(StackPlan plan) throws IOException {
         Map<ObjectKind, List<JsonObject>> parts = new EnumMap<>(ObjectKind.class);
@@ -50,7 +51,7 @@ public record TargetStack(
                 case SECRET -> ObjectKind.SECRET;
                 case CONFIG -> ObjectKind.CONFIG;
             };
-            outside.add(new Outside(kind, other.name(), other.place().toString()));
+            outside.add(new Outside(kind, other.name(), other.place()));
         }
         return new TargetStack(
                 plan.name(),

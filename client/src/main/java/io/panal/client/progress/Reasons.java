@@ -82,7 +82,7 @@ public final class Reasons {
     /// Whether no node accepts the task.
     private static boolean isHomeless(JsonObject task) {
         return task.text("Status.State").equals("pending")
-                && task.text("Status.Err").startsWith(TaskStatus.NO_SUITABLE_NODE);
+                && TaskStatus.Reason.ofForeign(task.text("Status.Err")) == TaskStatus.Reason.NO_SUITABLE_NODE;
     }
 
     /// The state of the newest task, or the error of the one before it.

@@ -71,15 +71,14 @@ public record StackEditing(ClientSession session) {
             return new Review(planned.problems(), planned.warnings(), "", List.of(), running.revision());
         }
         List<Note> warnings = new ArrayList<>(planned.warnings());
-        try {
-            StackDeployment.Prospect prospect =
-                    deployment(planned.plan().get(), change).prospect();
-            prospect.warnings().forEach(warning -> warnings.add(TypedFile.noteOf(warning)));
-            return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision());
-        } catch (CommandFailure refused) {
-            List<Note> problems = refused.text().lines().map(TypedFile::noteOf).toList();
+        StackDeployment.Prospect prospect = deployment(planned.plan().get(), change).prospect();
+        List<Note> problems = new ArrayList<>(TypedFile.notes(prospect.missing()));
+        prospect.refusals().forEach(refusal -> problems.add(new Note(0, refusal)));
+        if (!problems.isEmpty()) {
             return new Review(problems, warnings, "", List.of(), running.revision());
         }
+        prospect.warnings().forEach(warning -> warnings.add(new Note(0, warning)));
+        return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision());
     }
 
     /// Keeps the file in the swarm; nothing else changes until [#apply].

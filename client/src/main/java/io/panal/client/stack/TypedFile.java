@@ -161,7 +161,7 @@ public record TypedFile(String stack, String text, String variables) {
         return new Planned(Optional.empty(), notes(problems), notes(warnings), "");
     }
 
-    private static List<Note> notes(List<Problem> problems) {
+    static List<Note> notes(List<Problem> problems) {
         return problems.stream().map(TypedFile::note).toList();
     }
 
@@ -173,14 +173,6 @@ public record TypedFile(String stack, String text, String variables) {
         return new Note(isInFile ? problem.place().line() : 0, text.replace(DIRECTORY + "/", ""));
     }
 
-    /// Reads a message of a deployment, which may begin with a place in the file.
-    static Note noteOf(String message) {
-        Matcher placed =
-                Pattern.compile(Pattern.quote(FILE) + ":([0-9]+):[0-9]+: (.*)").matcher(message);
-        return placed.matches()
-                ? new Note(Integer.parseInt(placed.group(1)), placed.group(2))
-                : new Note(0, message.replace(DIRECTORY + "/", ""));
-    }
 
     /// Says that all paths exist, so that a refusal names the true reason.
     private record NoHost() implements ClientHost {

@@ -208,14 +208,13 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             return over.told(now, TaskState.FAILED, "started", unhealthy(task.checkOutput(), exitCode), exitCode);
         }
         String exit = "task: non-zero exit (%d)".formatted(exitCode);
+        if (exitCode != 0 && outOfMemory) {
+            TaskStatus failed = TaskStatus.of(now, TaskState.FAILED, "started");
+            return over.told(failed.because(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
+        }
         return exitCode == 0
                 ? over.told(now, TaskState.COMPLETE, "finished", "", 0)
-                : over.told(
-                        now,
-                        TaskState.FAILED,
-                        "started",
-                        outOfMemory ? "%s (%s)".formatted(TaskStatus.OUT_OF_MEMORY, exit) : exit,
-                        exitCode);
+                : over.told(now, TaskState.FAILED, "started", exit, exitCode);
     }
 
     /// Empty if its spec wants it to be killed at once.

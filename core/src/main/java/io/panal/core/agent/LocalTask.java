@@ -97,13 +97,18 @@ record LocalTask(
         return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, facts, status, output);
     }
 
-    /// A reported state never goes back, and never changes after the task's end.
     LocalTask told(Instant now, TaskState state, String message, String err, int exitCode) {
+        return told(TaskStatus.of(now, state, message).because(TaskStatus.Reason.OTHER, err), exitCode);
+    }
+
+    /// A reported state never goes back, and never changes after the task's end.
+    LocalTask told(TaskStatus news, int exitCode) {
+        TaskState state = news.state();
         if (status.filter(last -> last.state().isTerminal() || last.state().compareTo(state) >= 0)
                 .isPresent()) {
             return this;
         }
-        TaskStatus told = TaskStatus.of(now, state, message).because(err);
+        TaskStatus told = news;
         if (!containerId.isEmpty()) {
             told = told.inContainer(new TaskStatus.ContainerStatus(
                     containerId, pid, exitCode, facts.imageDigest(), facts.hasLocalData()));

@@ -1,6 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Deployment;
@@ -61,7 +62,10 @@ public final class ApiJson {
         }
         node.set("Endpoint", endpoint);
         service.deployment().flatMap(Deployment::author).ifPresent(author -> node.put("UpdatedBy", author.name()));
-        service.updateStatus().ifPresent(status -> node.set("UpdateStatus", Codec.JSON.tree(status)));
+        service.updateStatus().ifPresent(status -> node.set("UpdateStatus", without("IsHeld", status)));
+        if (service.isStopped()) {
+ node.put("Stopped", true);
+}
         service.jobStatus().ifPresent(status -> {
             ObjectNode job = node.putObject("JobStatus");
             job.set("JobIteration", iteration(status.jobIteration()));
@@ -88,6 +92,9 @@ public final class ApiJson {
         node.put(
                 "CompletedTasks",
                 service.jobStatus().map(job -> completed(view, service, job)).orElse(0L));
+        if (count.live() > count.running() || service.updateStatus().filter(Service.UpdateStatus::isHeld).isPresent()) {
+            Dependencies.awaited(service, view).ifPresent(awaited -> node.put("WaitsFor", awaited.service()));
+        }
         return node;
     }
 
@@ -152,13 +159,13 @@ public final class ApiJson {
         view.revisions()
                 .find(task.origin().revision())
                 .ifPresent(revision ->
-                        node.set("Spec", shared.computeIfAbsent(revision.id(), _ -> withoutRuntime(revision.spec()))));
+                        node.set("Spec", shared.computeIfAbsent(revision.id(), _ -> without("Runtime", revision.spec()))));
         node.put("ServiceID", task.serviceId().value());
         if (task.origin().slot() > 0) {
             node.put("Slot", task.origin().slot());
         }
         task.nodeId().ifPresent(id -> node.put("NodeID", id.value()));
-        node.set("Status", Codec.JSON.tree(task.status()));
+        node.set("Status", without("Reason", task.status()));
         omitNoPorts(node.path("Status"));
         if (node.path("Status").path("ContainerStatus") instanceof ObjectNode container) {
             container.remove("ImageDigest");
@@ -182,10 +189,8 @@ public final class ApiJson {
         return node;
     }
 
-    private static ObjectNode withoutRuntime(TaskSpec template) {
-        ObjectNode spec = (ObjectNode) Codec.JSON.tree(template);
-        spec.remove("Runtime");
-        return spec;
+    private static ObjectNode without(String field, Record value) {
+        return ((ObjectNode) Codec.JSON.tree(value)).without(field);
     }
 
     private static void omitNoPorts(JsonNode status) {
@@ -258,7 +263,7 @@ public final class ApiJson {
         if (node.path("Description") instanceof ObjectNode said) {
             said.remove(List.of("HostSubnets", "HostAddresses"));
         }
-        node.set("Status", Codec.JSON.tree(own.status()));
+        node.set("Status", without("Reason", own.status()));
         addMembership(node, own);
         own.managerAddress().filter(_ -> own.membership().hasVote()).ifPresent(address -> {
             ObjectNode manager = node.putObject("ManagerStatus");

@@ -41,7 +41,7 @@ public final class ServiceRules {
             check(spec);
             return Optional.empty();
         } catch (ApiRefusal refusal) {
-            return Optional.of(refusal.message().replaceFirst("^rpc error: code = [A-Za-z]+ desc = ", ""));
+            return Optional.of(refusal.reason());
         }
     }
 
@@ -135,7 +135,7 @@ public final class ServiceRules {
     }
 
     private static ApiRefusal unknown(String why) {
-        return new ApiRefusal(500, "rpc error: code = Unknown desc = " + why);
+        return new ApiRefusal(500, "Unknown", why);
     }
 
     private static void checkContainer(ContainerSpec container) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Turns what a node's checks find into what it reports. Each change is a write to the swarm's state, so a condition
-/// keeps its texts for a minute, although their numbers change.
+/// keeps its cause for a minute, unless its severity or its cure changes.
 public final class ConditionHistory {
     private static final Duration SAME_TEXT = Duration.ofMinutes(1);
 
@@ -23,7 +23,7 @@ public final class ConditionHistory {
         Map<String, Entry> next = new LinkedHashMap<>();
         for (Condition fresh : found) {
             Entry known = entries.getOrDefault(fresh.key(), new Entry(fresh.withSince(now), uptime, uptime));
-            boolean isAlike = outline(known.condition()).equals(outline(fresh))
+            boolean isAlike = isAlike(known.condition(), fresh)
                     && uptime.minus(known.worded()).compareTo(SAME_TEXT) < 0;
             next.putIfAbsent(
                     fresh.key(),
@@ -42,8 +42,11 @@ public final class ConditionHistory {
         return entries.isEmpty();
     }
 
-    private static String outline(Condition condition) {
-        return condition.severity() + condition.cause().replaceAll("[0-9.]+", "") + condition.cure();
+    /// What a node says about its role is not stored, so it is always the newest.
+    private static boolean isAlike(Condition known, Condition fresh) {
+        return !List.of(Kind.MEMBERSHIP, Kind.LEADER, Kind.QUORUM).contains(fresh.kind())
+                && known.severity() == fresh.severity()
+                && known.cure().equals(fresh.cure());
     }
 
     /// Tunnels, proxies and programs take a moment after each change.

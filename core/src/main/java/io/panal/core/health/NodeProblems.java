@@ -54,7 +54,7 @@ final class NodeProblems {
         return node.isDown()
                 && (node.actsAsManager()
                         || (node.spec().availability() != Node.Availability.DRAIN
-                                && !node.status().message().equals(Node.LEFT)));
+                                && !node.status().is(Node.Reason.LEFT)));
     }
 
     private static Optional<Condition> standing(Node node, Observation seen) {
@@ -92,7 +92,7 @@ final class NodeProblems {
             return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
         }
         String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
-        return (node.status().message().equals(Node.LEFT) ? "run" : start + ". If it is lost for good, run")
+        return (node.status().is(Node.Reason.LEFT) ? "run" : start + ". If it is lost for good, run")
                 + " `%s`".formatted(removal.formatted(node.id()));
     }
 

@@ -1,13 +1,14 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import java.util.TreeSet;
 final class PeerProblems {
     private PeerProblems() {}
 
-    static List<Problem> of(View view) {
+    /// The nodes at fault, each with a cause that lacks its name.
+    static Map<Problem.Subject, Condition> of(View view) {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
             for (Condition own : node.conditions()) {
@@ -43,15 +45,15 @@ final class PeerProblems {
                                 -broken.getOrDefault(node.id(), Map.of()).size())
                         .thenComparing(Node::isManager))
                 .toList();
-        List<Problem> found = new ArrayList<>();
+        Map<Problem.Subject, Condition> found = new LinkedHashMap<>();
         Set<Id<Node>> blamed = new TreeSet<>();
         for (Node node : suspects) {
             Map<Id<Node>, Condition> links = new TreeMap<>(broken.getOrDefault(node.id(), Map.of()));
             links.keySet().removeIf(blamed::contains);
             if (!links.isEmpty() || ownCause(node).isPresent()) {
                 blamed.add(node.id());
-                found.add(Problem.reportedBy(
-                        Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view))));
+                found.put(
+                        Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view)));
             }
         }
         return found;

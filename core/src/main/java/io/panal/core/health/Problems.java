@@ -41,7 +41,7 @@ public final class Problems {
     /// The problems of a swarm. Reads every node, task and volume once.
     public static List<Problem> of(Observation seen) {
         List<Problem> all = new ArrayList<>(NodeProblems.of(seen));
-        all.addAll(PeerProblems.of(seen.view()));
+        PeerProblems.of(seen.view()).forEach((node, condition) -> all.add(Problem.reportedBy(node, condition)));
         all.addAll(ServiceProblems.of(seen));
         all.addAll(VolumeProblems.of(seen));
         all.addAll(routes(seen));
@@ -78,11 +78,7 @@ public final class Problems {
     public static Map<String, String> cutOff(View view) {
         Map<String, String> causes = new TreeMap<>();
         PeerProblems.of(view)
-                .forEach(problem -> causes.put(
-                        problem.object().id(),
-                        problem.cause()
-                                .substring("node : ".length()
-                                        + problem.object().name().length())));
+                .forEach((node, condition) -> causes.put(node.id(), condition.cause()));
         return causes;
     }
 

@@ -2,9 +2,9 @@ package io.panal.core.health;
 
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Node;
 import io.panal.core.model.ScalePolicy;
@@ -14,6 +14,7 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
@@ -129,7 +130,7 @@ final class ServiceProblems {
                 .filter(task -> task.isEnded() && task.origin().equals(head.origin()))
                 .findFirst();
         String error = last.map(task -> task.status().err()).orElse("");
-        boolean isOutOfMemory = error.startsWith(TaskStatus.OUT_OF_MEMORY);
+        boolean isOutOfMemory = last.isPresent() && last.get().status().is(Reason.OUT_OF_MEMORY);
         Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);
         Duration needed = head.pace().crashes() < 2
                 ? RECOVERY
@@ -215,7 +216,7 @@ final class ServiceProblems {
         List<Volume> volumes = VolumeClaims.of(head, view);
         boolean isRefused = !head.isAssigned()
                 && !status.err().isEmpty()
-                && !status.err().startsWith("waits for ")
+                && !status.is(Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? UNPLACED : START)) {
@@ -224,7 +225,7 @@ final class ServiceProblems {
         Optional<Node> lost = missed.stream()
                 .filter(_ -> !head.isAssigned())
                 .filter(node -> volumes.isEmpty()
-                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE)
+                        ? status.is(Reason.NO_SUITABLE_NODE)
                                 && fits(service, node)
                                 && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
@@ -238,13 +239,23 @@ final class ServiceProblems {
     }
 
     /// The task's own text about a volume names commands that give data up; the volume's problem has the cure.
+    private static String unplaced(TaskStatus status, List<Volume> volumes) {
+        List<String> places = volumes.stream()
+                .filter(volume -> volume.owner().isPresent())
+                .map(volume -> "volume %s is on %s".formatted(volume.name(), volume.home().hostname()))
+                .toList();
+        if (status.is(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
+            return Problems.some(places) + ", where the task cannot start now";
+        }
+        if (status.is(Reason.VOLUME_IN_USE)) {
+            return "another service writes to its volume";
+        }
+        return status.err().isEmpty() ? status.message() : status.err();
+    }
+
     private String awaited(Task task, List<Volume> volumes) {
-        String error = task.status().err();
         if (!task.isAssigned()) {
-            return "is not placed: "
-                    + (error.isEmpty()
-                            ? task.status().message()
-                            : volumes.isEmpty() ? error : error.replaceFirst(": [^:]*`.*", ""));
+            return "is not placed: " + unplaced(task.status(), volumes);
         }
         String what = task.status().state() == TaskState.STARTING
                 ? "its hooks, its health check or its port"

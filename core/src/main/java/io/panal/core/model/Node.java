@@ -35,9 +35,6 @@ public record Node(
         implements Stored<Node> {
     /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
-    /// The status's message after `docker swarm leave`.
-    public static final String LEFT = "the node left the swarm";
-
     /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
     /// characters.
     private static final int NAME_CHARACTERS_MAX = 255;
@@ -58,7 +55,7 @@ public record Node(
                 Meta.UNSTAMPED,
                 new NodeSpec("", Map.of(), role, Availability.ACTIVE),
                 Optional.empty(),
-                new Status(State.UNKNOWN, "", address),
+                new Status(State.UNKNOWN, "", address, Optional.empty()),
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
@@ -69,7 +66,7 @@ public record Node(
     public Node arrived(Arrival arrival) {
         NodeSpec wanted = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
-        Status known = new Status(status.state(), status.message(), addr);
+        Status known = new Status(status.state(), status.message(), addr, status.reason());
         return new Node(
                 id,
                 meta,
@@ -103,7 +100,7 @@ public record Node(
                 meta,
                 spec,
                 Optional.of(said),
-                new Status(State.READY, "", address),
+                new Status(State.READY, "", address, Optional.empty()),
                 managerAddress,
                 attachments,
                 observed,
@@ -111,12 +108,16 @@ public record Node(
     }
 
     public Node heard(State state, String message) {
+return heard(state, Reason.OTHER, message);
+}
+
+public Node heard(State state, Reason reason, String message) {
         return new Node(
                 id,
                 meta,
                 spec,
                 description,
-                new Status(state, message, status.addr()),
+                new Status(state, message, status.addr(), Optional.of(reason)),
                 managerAddress,
                 attachments,
                 observed,
@@ -288,8 +289,32 @@ public record Node(
 
     /// @param state only the dispatcher changes it
     /// @param addr the node's address, without port
+    /// @param reason the kind of `message`, and present if that is; clients do not see it
     @JsonInclude(Include.NON_EMPTY)
-    public record Status(State state, String message, String addr) {}
+    public record Status(State state, String message, String addr, Optional<Reason> reason) {
+        public Status {
+            reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.ofForeign(message)));
+        }
+
+        public boolean is(Reason kind) {
+            return reason.isPresent() && reason.get() == kind;
+        }
+    }
+
+    /// Why a node is down.
+    public enum Reason {
+        LEFT,
+        CERTIFICATE_EXPIRED,
+        OTHER;
+
+        /// Release 0.2.0 stores only the sentence.
+        private static Reason ofForeign(String message) {
+            if (message.equals("the node left the swarm")) {
+                return LEFT;
+            }
+            return message.startsWith("its certificate expired at ") ? CERTIFICATE_EXPIRED : OTHER;
+        }
+    }
 
     /// @param engine version, labels and plugins
     /// @param hostSubnets subnets in which the host has addresses or to which it has routes, such as

@@ -135,9 +135,8 @@ public record Task(
     }
 
     /// Shows why the task has no node or address yet. Its state stays the same.
-    public Task waitingBecause(String reason, Instant now) {
-        TaskStatus told = new TaskStatus(
-                now, status.state(), status.message(), reason, status.containerStatus(), status.portStatus());
+    public Task waitingBecause(TaskStatus.Reason reason, String error, Instant now) {
+        TaskStatus told = status.because(reason, error).observedAt(now);
         return new Task(id, meta, origin, nodeId, desiredState, pace, told, networksAttachments);
     }
 

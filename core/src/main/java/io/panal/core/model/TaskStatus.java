@@ -9,18 +9,39 @@ import java.util.Optional;
 ///
 /// @param message Docker's text for the state ("pending task scheduling", "started")
 /// @param err why the task cannot continue; empty if it can
+/// @param reason the kind of `err`, and present if that is; clients do not see it
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record TaskStatus(
         Instant timestamp,
         TaskState state,
         String message,
         String err,
+        Optional<Reason> reason,
         Optional<ContainerStatus> containerStatus,
         @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus) {
-    /// How `err` begins if the scheduler has found no node; Docker's words.
-    public static final String NO_SUITABLE_NODE = "no suitable node";
-    /// How `err` begins if the kernel has killed a process of a task that then failed.
-    public static final String OUT_OF_MEMORY = "out of memory";
+    /// The errors by which something is decided.
+    public enum Reason {
+        NO_SUITABLE_NODE,
+        /// It waits for another service, or for the `pre_start` commands of its own.
+        DEPENDENCY,
+        VOLUME_UNAVAILABLE,
+        /// Another service writes to its volume.
+        VOLUME_IN_USE,
+        /// The kernel has killed one of its processes.
+        OUT_OF_MEMORY,
+        OTHER;
+
+        /// Classifies an error that arrives without a kind: through the Engine API, or from release 0.2.0.
+        public static Reason ofForeign(String error) {
+            return switch (error) {
+                case String _ when error.startsWith("no suitable node") -> NO_SUITABLE_NODE;
+                case String _ when error.startsWith("waits for ") -> DEPENDENCY;
+                case String _ when error.startsWith("out of memory") -> OUT_OF_MEMORY;
+                case String _ when error.startsWith("volume ") -> error.contains(" has a writer, ") ? VOLUME_IN_USE : VOLUME_UNAVAILABLE;
+                default -> OTHER;
+            };
+        }
+    }
 
     /// @param exitCode 0 while the container is running
     /// @param imageDigest of the container's image; empty if the task's spec has it. Clients do not see it
@@ -58,33 +79,42 @@ public record TaskStatus(
     }
 
     public TaskStatus {
+        if (err.isEmpty()) {
+            reason = Optional.empty();
+        } else if (reason.isEmpty()) {
+            reason = Optional.of(Reason.ofForeign(err));
+        }
         portStatus = portStatus == null || portStatus.ports().isEmpty() ? PortStatus.NONE : portStatus;
     }
 
     public static TaskStatus of(Instant at, TaskState state, String message) {
-        return new TaskStatus(at, state, message, "", Optional.empty(), PortStatus.NONE);
+        return new TaskStatus(at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE);
+    }
+
+    public boolean is(Reason kind) {
+        return reason.isPresent() && reason.get() == kind;
     }
 
     /// The same status with another time.
     public TaskStatus observedAt(Instant at) {
-        return new TaskStatus(at, state, message, err, containerStatus, portStatus);
+        return new TaskStatus(at, state, message, err, reason, containerStatus, portStatus);
     }
 
     /// The same state with another message and error.
     public TaskStatus told(String otherMessage, String otherErr) {
-        return new TaskStatus(timestamp, state, otherMessage, otherErr, containerStatus, portStatus);
+        return new TaskStatus(timestamp, state, otherMessage, otherErr, reason, containerStatus, portStatus);
     }
 
-    public TaskStatus because(String reason) {
-        return new TaskStatus(timestamp, state, message, reason, containerStatus, portStatus);
+    public TaskStatus because(Reason kind, String error) {
+        return new TaskStatus(timestamp, state, message, error, Optional.of(kind), containerStatus, portStatus);
     }
 
     public TaskStatus publishing(List<PortConfig> ports) {
-        return new TaskStatus(timestamp, state, message, err, containerStatus, new PortStatus(ports));
+        return new TaskStatus(timestamp, state, message, err, reason, containerStatus, new PortStatus(ports));
     }
 
     public TaskStatus inContainer(ContainerStatus container) {
-        return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus);
+        return new TaskStatus(timestamp, state, message, err, reason, Optional.of(container), portStatus);
     }
 
     /// As in [ContainerStatus]; empty without a container.

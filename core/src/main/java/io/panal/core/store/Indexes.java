@@ -205,7 +205,7 @@ final class Indexes {
     private static boolean isUnplaced(Task task) {
         return task.status().state() == TaskState.PENDING
                 && task.isWanted()
-                && task.status().err().startsWith(TaskStatus.NO_SUITABLE_NODE);
+                && task.status().is(TaskStatus.Reason.NO_SUITABLE_NODE);
     }
 
     private static List<String> standing(Task task) {

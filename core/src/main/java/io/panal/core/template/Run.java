@@ -227,7 +227,7 @@ final class Run {
             return function.call(arguments);
         }
         if (!arguments.isEmpty()) {
-            throw TemplateFailure.unfit(at(chain) + name + " has arguments but cannot be invoked as function");
+            throw TemplateFailure.at(expression(chain), name + " has arguments but cannot be invoked as function");
         }
         return value;
     }
@@ -241,12 +241,12 @@ final class Run {
             return map.containsKey(name) ? map.get(name) : Missing.VALUE;
         }
         if (holder == null || holder == Missing.VALUE) {
-            throw TemplateFailure.unfit(at(chain) + "nil pointer evaluating interface {}." + name);
+            throw TemplateFailure.at(expression(chain), "nil pointer evaluating interface {}." + name);
         }
-        throw TemplateFailure.unfit(at(chain) + "can't evaluate field " + name + " in type " + GoText.typeOf(holder));
+        throw TemplateFailure.at(expression(chain), "can't evaluate field " + name + " in type " + GoText.typeOf(holder));
     }
 
-    private static String at(List<String> chain) {
-        return "executing \"\" at <." + String.join(".", chain) + ">: ";
+    private static String expression(List<String> chain) {
+        return "." + String.join(".", chain);
     }
 }

@@ -5,38 +5,34 @@ public final class TemplateFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean reading;
+    private final String expression;
 
-    private TemplateFailure(String message, boolean reading) {
+    private TemplateFailure(String message, boolean reading, String expression) {
         super(message, null, false, false);
         this.reading = reading;
+this.expression = expression;
     }
 
     static TemplateFailure unreadable(String message) {
-        return new TemplateFailure("template: :1: " + message, true);
+        return new TemplateFailure("template: :1: " + message, true, "");
     }
 
     /// For a function whose arguments are invalid.
     public static TemplateFailure unfit(String message) {
-        return new TemplateFailure(message, false);
+        return new TemplateFailure(message, false, "");
+    }
+
+    /// @param expression as the template has it
+    static TemplateFailure at(String expression, String message) {
+        return new TemplateFailure("executing \"\" at <" + expression + ">: " + message, false, expression);
     }
 
     /// The failure with its position in the template's text.
     TemplateFailure in(String text) {
-        String message = String.valueOf(getMessage());
-        int start = message.indexOf("at <");
-        int end = message.indexOf(">:");
-        String place = "1:";
-        if (start >= 0 && end > start) {
-            int found = Math.max(0, text.indexOf(message.substring(start + 4, end)));
-            int line = 1;
-            int lineStart = 0;
-            for (int feed = text.indexOf('\n'); feed >= 0 && feed < found; feed = text.indexOf('\n', feed + 1)) {
-                line++;
-                lineStart = feed + 1;
-            }
-            place = line + ":" + (found - lineStart) + ":";
-        }
-        return new TemplateFailure("template: :" + place + " " + message, false);
+        String before = text.substring(0, Math.max(0, text.indexOf(expression)));
+        int column = before.length() - before.lastIndexOf('\n') - 1;
+        String place = expression.isEmpty() ? "1" : before.split("\n", -1).length + ":" + column;
+        return new TemplateFailure("template: :" + place + ": " + getMessage(), false, expression);
     }
 
     /// Whether the template itself is invalid, independent of its data.

@@ -12,7 +12,7 @@ class ReportTest {
     @Test
     void aNodeCannotSendCommandsToAUsersTerminal() {
         TaskStatus status =
-                TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started").because("no\u001b[1m\nroom");
+                TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started").because(TaskStatus.Reason.OTHER, "no\u001b[1m\nroom");
 
         assertThat(new Report(new Id<>("task"), status).status().err()).isEqualTo("no?[1m\nroom");
     }

@@ -39,7 +39,7 @@ class UpwardTest {
     @Test
     void aReportsTextsAreCutBeforeTheyFillTheLog() {
         TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "m".repeat(2_000_000))
-                .because("e".repeat(2_000_000));
+                .because(TaskStatus.Reason.OTHER, "e".repeat(2_000_000));
 
         Report report = new Report(new Id<>("t"), status);
 

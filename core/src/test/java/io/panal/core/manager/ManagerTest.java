@@ -57,7 +57,7 @@ class ManagerTest {
         Node node = cluster.view.nodes().require(newcomer);
         assertThat(node.hostname()).isEqualTo("host-newcomer");
         assertThat(node.spec().availability()).isEqualTo(Node.Availability.DRAIN);
-        assertThat(node.status()).isEqualTo(new Node.Status(Node.State.UNKNOWN, "", "192.168.0.9"));
+        assertThat(node.status()).isEqualTo(new Node.Status(Node.State.UNKNOWN, "", "192.168.0.9", Optional.empty()));
     }
 
     @Test

@@ -31,6 +31,9 @@ public final class RegistryException extends IOException {
     private final Kind kind;
     private final String code;
 
+    /// The request that the message names; empty for none.
+    private String request = "";
+
     RegistryException(Kind kind, String code, String message) {
         super(message);
         this.kind = kind;
@@ -45,6 +48,12 @@ public final class RegistryException extends IOException {
     /// Something does not exist.
     public static RegistryException missing(String message) {
         return new RegistryException(Kind.MISSING, "", message);
+    }
+
+    static RegistryException unreachable(String request, String reason) {
+        RegistryException failure = unreachable(request + ": " + reason);
+        failure.request = request;
+        return failure;
     }
 
     static RegistryException unreachable(String message) {
@@ -99,16 +108,18 @@ public final class RegistryException extends IOException {
     /// The same failure, followed by what the user can do.
     public RegistryException withAdvice(String advice) {
         RegistryException told = new RegistryException(kind, code, getMessage() + "; " + advice);
+        told.request = request;
         told.initCause(this);
         return told;
     }
 
     /// The same failure with its request as prefix, unless it already has one.
     RegistryException toldWith(String request) {
-        if (String.valueOf(getMessage()).startsWith(request)) {
+        if (this.request.equals(request)) {
             return this;
         }
         RegistryException told = new RegistryException(kind, code, request + ": " + getMessage());
+        told.request = request;
         told.initCause(this);
         return told;
     }

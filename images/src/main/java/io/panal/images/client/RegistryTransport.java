@@ -111,7 +111,7 @@ final class RegistryTransport implements AutoCloseable {
             case ConnectException refused -> "dial tcp %s: %s".formatted(authority(request), Dialer.reason(refused));
             default -> cause.getMessage() == null || cause.getMessage().contains("EOF") ? "EOF" : cause.getMessage();
         };
-        RegistryException failure = RegistryException.unreachable(told(request) + ": " + reason);
+        RegistryException failure = RegistryException.unreachable(told(request), reason);
         failure.initCause(cause);
         return failure;
     }

@@ -4,12 +4,15 @@ package io.panal.machines.host;
 ///
 /// It keeps the daemon running and collects orphans (every `wait` of a POSIX shell collects any child). On SIGTERM
 /// it stops the daemon first and then everything else, like a host that shuts down.
-final class InitScript {
+public final class InitScript {
     private InitScript() {}
 
     /// The maximum time for processes to end after the daemon, in tenths of a second: docker's default of ten
     /// seconds.
     private static final int GRACE_TENTHS = 100;
+
+    /// Marks each end of the daemon in the log, which is all that the script can tell its host.
+    public static final String DAEMON_ENDED = "the daemon ended";
 
     static String text() {
         return """
@@ -87,7 +90,7 @@ final class InitScript {
                     daemon=
                     [ -z "$stopping" ] || break
                     [ $(($(date +%s) - began)) -lt 60 ] || pause=0
-                    say "the daemon ended with status $status; it starts again in $pause s"
+                    say "DAEMON_ENDED with status $status; it starts again in $pause s"
                     sleep "$pause" &
                     wait $!
                     case $pause in
@@ -105,6 +108,6 @@ final class InitScript {
                     left=$((left - 1))
                 done
                 say "down"
-                """.replace("GRACE", Integer.toString(GRACE_TENTHS));
+                """.replace("DAEMON_ENDED", DAEMON_ENDED).replace("GRACE", Integer.toString(GRACE_TENTHS));
     }
 }

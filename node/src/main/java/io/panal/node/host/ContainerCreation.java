@@ -68,10 +68,10 @@ public final class ContainerCreation {
     }
 
     /// Uses dockerd's message.
-    public static void refuseNoName(String name) throws ContainersException {
+    public static void refuseNoName(String name, String shown) throws ContainersException {
         if (!NAME.matcher(name).matches()) {
             throw ContainersException.invalid(
-                    "Invalid container name (%s), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed".formatted(name));
+                    "Invalid container name (%s), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed".formatted(shown));
         }
     }
 
@@ -126,7 +126,7 @@ public final class ContainerCreation {
     ///
     /// @throws ContainersException if the request is invalid, or names something that is missing
     public Created create(CreateContainer body, Prepared prepared) throws IOException {
-        refuseNoName(prepared.name());
+        refuseNoName(prepared.name(), prepared.name());
         if (body.config().image().isEmpty()) {
             throw ContainersException.invalid("config cannot be empty in order to create a container");
         }

@@ -10,6 +10,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -127,7 +128,7 @@ public final class Allocator {
         if (missing.isPresent()) {
             // A failed update may have returned to a spec whose network was removed. Without this check, the task
             // could reach networks that it should not reach.
-            return task.waitingBecause("network %s not found".formatted(missing.get()), turn.now());
+            return task.waitingBecause(Reason.OTHER, "network %s not found".formatted(missing.get()), turn.now());
         }
         boolean disablesIpv6 = view.revisions()
                 .find(task.origin().revision())
@@ -143,7 +144,7 @@ public final class Allocator {
             }
             Optional<List<String>> own = addresses.giveAll(id);
             if (own.isEmpty()) {
-                return task.waitingBecause(full(network), turn.now());
+                return task.waitingBecause(Reason.OTHER, full(network), turn.now());
             }
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             boolean forRoutes = network.spec().ingress()

@@ -80,7 +80,7 @@ final class NodeControl {
         boolean stepsDown = node.get().isManager()
                 && demotion(node.get(), turn.view(), members).isEmpty();
         Node leaving = stepsDown ? node.get().inRole(Role.WORKER) : node.get();
-        turn.put(leaving.heard(Node.State.DOWN, Node.LEFT));
+        turn.put(leaving.heard(Node.State.DOWN, Node.Reason.LEFT, "the node left the swarm"));
         return Answers.done(command.id());
     }
 

@@ -41,7 +41,6 @@ public final class Dispatcher {
     public record Concern(Map<Id<Node>, List<Id<Task>>> nodes, Map<Id<Network>, Touched> networks, boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
-    private static final String EXPIRED = "its certificate expired at ";
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
     /// once. It exceeds the default of three heartbeats from 500 nodes on.
@@ -256,15 +255,14 @@ public final class Dispatcher {
 
     /// A node with an expired certificate cannot connect to say so. The note goes if the leader's clock was wrong.
     private static void noteExpiry(Node node, Turn turn) {
-        String said = node.status().message();
-        String why = node.membership()
+        Optional<Instant> expiry = node.membership()
                 .report()
                 .flatMap(Membership.Report::certificateEnd)
-                .filter(end -> end.isBefore(turn.shown()) && !node.actsAsManager())
-                .map(end -> EXPIRED + end)
-                .orElse(said.startsWith(EXPIRED) ? SILENT : said);
-        if (!why.equals(said)) {
-            turn.put(node.heard(Node.State.DOWN, why));
+                .filter(end -> end.isBefore(turn.shown()) && !node.actsAsManager());
+        Node.Reason expired = Node.Reason.CERTIFICATE_EXPIRED;
+        if (expiry.isPresent() != node.status().is(expired)) {
+            turn.put(expiry.map(end -> node.heard(Node.State.DOWN, expired, "its certificate expired at " + end))
+                    .orElseGet(() -> node.heard(Node.State.DOWN, SILENT)));
         }
     }
 

@@ -2,11 +2,12 @@ package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
-import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions.Dependency;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWriters;
 import java.time.Instant;
@@ -25,7 +26,12 @@ import java.util.TreeSet;
 /// failed ones or add replicas, and must not wait: after a power cut, the services of a cluster would wait for
 /// each other.
 public final class Dependencies {
-    private static final String WAITS = "waits for ";
+    /// @param missing such as `to be created`
+    public record Awaited(String service, String missing) {
+        String sentence() {
+            return "waits for service " + service + " " + missing;
+        }
+    }
 
     /// Groups tasks by revision and iteration, regardless of their slots.
     static final Comparator<Task.Origin> BY_RUN =
@@ -44,14 +50,14 @@ public final class Dependencies {
         for (Task task : turn.waiting()) {
             Optional<String> reason = task.status().state() != TaskState.PENDING
                     ? Optional.empty()
-                    : reasons.computeIfAbsent(task.origin(), origin -> awaited(origin, view))
+                    : reasons.computeIfAbsent(task.origin(), origin -> awaited(origin, view).map(Awaited::sentence))
                             .or(() -> preparation.awaited(task));
             reason.ifPresent(why -> {
                 held.add(task.id());
                 if (!task.status().err().equals(why)
                         && VolumeWriters.awaited(task, view).isEmpty()
                         && turn.takes(task)) {
-                    turn.put(task.waitingBecause(
+                    turn.put(task.waitingBecause(Reason.DEPENDENCY, 
                             why, isTold(task) ? task.status().timestamp() : turn.now()));
                 }
             });
@@ -59,21 +65,18 @@ public final class Dependencies {
         return held;
     }
 
-    /// Whether a task's message says that it waits for another service, not for a suitable node.
+    /// Whether a task waits for another service, not for a suitable node.
     static boolean isTold(Task task) {
-        return task.status().err().startsWith(WAITS);
+        return task.status().is(Reason.DEPENDENCY);
     }
 
-    static boolean isTold(Service.UpdateStatus status) {
-        return status.message().startsWith(WAITS);
-    }
 
     /// What new tasks of the service would wait for.
-    static Optional<String> awaited(Service service, View view) {
+    public static Optional<Awaited> awaited(Service service, View view) {
         return awaited(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
     }
 
-    private static Optional<String> awaited(Task.Origin origin, View view) {
+    private static Optional<Awaited> awaited(Task.Origin origin, View view) {
         Map<String, Dependency> wanted = view.services()
                 .find(origin.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
@@ -85,20 +88,19 @@ public final class Dependencies {
                 ? Optional.empty()
                 : wanted.entrySet().stream()
                         .flatMap(entry -> unmet(entry.getKey(), entry.getValue(), view).stream())
-                        .findFirst()
-                        .map(reason -> WAITS + "service " + reason);
+                        .findFirst();
     }
 
-    private static Optional<String> unmet(String name, Dependency wanted, View view) {
+    private static Optional<Awaited> unmet(String name, Dependency wanted, View view) {
         Optional<Service> service = view.serviceNamed(name);
         if (service.isEmpty()) {
-            return wanted.isRequired() ? Optional.of(name + " to be created") : Optional.empty();
+            return wanted.isRequired() ? Optional.of(new Awaited(name, "to be created")) : Optional.empty();
         }
         Attainment attainment = Attainment.of(service.get(), view);
         // A dependency that is not required is awaited only as long as it may still succeed.
         return !wanted.isRequired() && attainment.failure().isPresent()
                 ? Optional.empty()
-                : attainment.missing(wanted.condition()).map(missing -> name + " " + missing);
+                : attainment.missing(wanted.condition()).map(missing -> new Awaited(name, missing));
     }
 
     /// Whether updates of other services restart this one's tasks.

@@ -313,11 +313,11 @@ final class Updater {
     /// Whether new tasks would have to wait for other services. The old tasks then continue, and the update's
     /// message says why.
     private boolean isHeld(UpdateStatus status) {
-        Optional<String> awaited = Dependencies.awaited(service, view);
-        String said = awaited.orElse(Dependencies.isTold(status) ? "update in progress" : status.message());
-        if (!said.equals(status.message())) {
+        Optional<String> awaited = Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence);
+        String said = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
+        if (!said.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
             plan.put(
-                    service.updating(new UpdateStatus(status.state(), status.startedAt(), status.completedAt(), said)));
+                    service.updating(new UpdateStatus(status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
         }
         awaited.ifPresent(_ -> plan.askAt(turn.now().plus(LOOK_AGAIN)));
         return awaited.isPresent();

@@ -4,6 +4,7 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Mounts;
@@ -98,7 +99,7 @@ final class PinnedTasks {
 
     private void refuse(Task task, String why) {
         if (!task.status().err().equals(why)) {
-            turn.put(task.waitingBecause(why, turn.now()));
+            turn.put(task.waitingBecause(Reason.VOLUME_UNAVAILABLE, why, turn.now()));
         }
     }
 

@@ -34,9 +34,9 @@ enum Refusal {
                         .thenComparing(Map.Entry::getKey))
                 .toList();
         return sorted.isEmpty()
-                ? TaskStatus.NO_SUITABLE_NODE
+                ? "no suitable node"
                 : sorted.stream()
                         .map(entry -> entry.getKey().on(entry.getValue()))
-                        .collect(Collectors.joining("; ", TaskStatus.NO_SUITABLE_NODE + " (", ")"));
+                        .collect(Collectors.joining("; ", "no suitable node (", ")"));
     }
 }

@@ -9,6 +9,7 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Instant;
@@ -236,7 +237,7 @@ public final class Scheduler {
 
     private void refuse(Task task, String why) {
         if (!task.status().err().equals(why)) {
-            turn.put(task.waitingBecause(why, turn.now()));
+            turn.put(task.waitingBecause(Reason.NO_SUITABLE_NODE, why, turn.now()));
         }
     }
 }

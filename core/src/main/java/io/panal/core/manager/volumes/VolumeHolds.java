@@ -7,6 +7,7 @@ import io.panal.core.model.Meta;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWriters;
@@ -46,7 +47,7 @@ public final class VolumeHolds {
             if (rival.isPresent()) {
                 held.add(task.id());
                 rival.filter(why -> !task.status().err().equals(why) && turn.takes(task))
-                        .ifPresent(why -> turn.put(task.waitingBecause(why, turn.now())));
+                        .ifPresent(why -> turn.put(task.waitingBecause(Reason.VOLUME_IN_USE, why, turn.now())));
             } else if (ends.computeIfAbsent(
                                     task.serviceId(),
                                     id -> endOfFile(view.services().require(id), view, turn.now()))

@@ -212,10 +212,9 @@ public final class ContainerCalls {
             throw new HttpRefusal(400, "Neither old nor new names may be empty");
         }
         try {
-            ContainerCreation.refuseNoName(name);
+            ContainerCreation.refuseNoName(name, "/" + name);
         } catch (ContainersException wrong) {
-            String why = wrong.text().replace("(" + name + ")", "(/" + name + ")");
-            throw new HttpRefusal(400, "Error when allocating new name: " + why);
+            throw new HttpRefusal(400, "Error when allocating new name: " + wrong.text());
         }
         if (name.equals(container.plan().name())) {
             throw new HttpRefusal(400, "Renaming a container with the same name as its current name");
