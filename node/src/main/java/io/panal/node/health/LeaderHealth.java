@@ -11,6 +11,7 @@ import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.node.health.HealthQuestion.Reply;
 import io.panal.node.manager.ManagerRole;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,15 +22,12 @@ import java.util.function.Supplier;
 
 /// The leader's part: lists the swarm's problems for all managers, and keeps a thread for each receiver of alerts.
 final class LeaderHealth {
-    static final byte[] PROBLEMS = {};
 
     /// A list of a large swarm is used for so many times as long as it took to make.
     private static final int REUSE = 10;
     /// A quicker list is always made again.
     private static final Duration COSTLY = Duration.ofMillis(200);
 
-    /// @param isUnderstood false from release 0.1.0
-    record Reply(boolean isUnderstood, List<Problem> problems, String error) {}
 
     private record Duty(long term, Id<Secret> receiver) {}
 
@@ -44,34 +42,21 @@ final class LeaderHealth {
         this.own = own;
     }
 
-    static byte[] test(String receiver) {
-        return receiver.getBytes(StandardCharsets.UTF_8);
+    Reply reply(HealthQuestion question) {
+        return switch (question) {
+            case HealthQuestion.ListProblems _ -> new Reply(problems(), "", "");
+            case HealthQuestion.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
+            case HealthQuestion.TestReceiver(String name) -> new Reply(List.of(), "", test(name));
+        };
     }
 
-    /// No receiver's name has a slash. The answer is JSON, or empty if the service does not scale.
-    static byte[] scaling(Id<Service> service) {
-        return ("/" + service).getBytes(StandardCharsets.UTF_8);
+    private String scaling(Id<Service> service) {
+        return new String(role.scaling(service).map(Codec.JSON::write).orElse(new byte[0]), StandardCharsets.UTF_8);
     }
 
-    static Reply read(byte[] answer) {
-        try {
-            return Codec.BINARY.read(answer, Reply.class);
-        } catch (Codec.Malformed _) {
-            return new Reply(false, List.of(), "");
-        }
-    }
-
-    byte[] answer(byte[] question) {
-        if (question.length == 0) {
-            return Codec.BINARY.write(new Reply(true, problems(), ""));
-        }
-        String name = new String(question, StandardCharsets.UTF_8);
-        if (name.startsWith("/")) {
-            return role.scaling(new Id<>(name.substring(1)))
-                    .map(Codec.JSON::write)
-                    .orElse(new byte[0]);
-        }
-        String error = role.view().alertSecrets().stream()
+    /// @return the error; empty if the receiver has taken the message
+    private String test(String name) {
+        return role.view().alertSecrets().stream()
                 .filter(secret -> secret.spec().name().equals(name))
                 .findFirst()
                 .map(secret -> sender(new Duty(role.term(), secret.id()), secret)
@@ -79,7 +64,6 @@ final class LeaderHealth {
                         .map(why -> "the test did not reach %s: %s".formatted(name, why))
                         .orElse(""))
                 .orElse("there is no receiver %s: see `panal alert ls`".formatted(name));
-        return Codec.BINARY.write(new Reply(true, List.of(), error));
     }
 
     private synchronized List<Problem> problems() {

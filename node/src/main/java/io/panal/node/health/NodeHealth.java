@@ -12,8 +12,8 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
@@ -30,6 +30,7 @@ import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.SwarmNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -130,7 +131,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public void managerStarted(ManagerRole role) {
         var leader = new LeaderHealth(role, this::conditions);
-        role.answerBy(leader::answer);
+        role.answerBy(request -> HealthQuestion.respond(request, leader::reply));
         Runnable follow = () -> {
             leader.followReceivers();
             role.view().userAuthority().ifPresent(_ -> usersChanged.run());
@@ -170,13 +171,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return node.manager().filter(role -> role.condition() == NodeFacts.Member.LISTED);
     }
 
-    /// A leader of release 0.1.0 has no list, so this manager's copy must do.
     private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER); !end.isOver(); Thread.sleep(100)) {
             try {
-                return role.askLeader(LeaderHealth.PROBLEMS, end.left())
-                        .map(LeaderHealth::read)
-                        .map(answer -> answer.isUnderstood() ? answer.problems() : Problems.of(role.observe()));
+                return new HealthQuestion.ListProblems().askOf(request -> role.askLeader(request, end.left())).map(HealthQuestion.Reply::problems);
             } catch (IOException lost) {
                 LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
             }
@@ -242,23 +240,22 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
-        return askLeader(LeaderHealth.scaling(service), LEADER);
+        return askLeader(new HealthQuestion.ShowScaling(service), LEADER).scaling().getBytes(StandardCharsets.UTF_8);
     }
 
-    private byte[] askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
+    private HealthQuestion.Reply askLeader(HealthQuestion question, Duration timeout) throws IOException, InterruptedException {
         SwarmNode node = running.orElseThrow().node();
         View _ = node.view();
         Optional<ManagerRole> role = node.manager();
-        Optional<byte[]> given = role.isEmpty() ? Optional.empty() : role.get().askLeader(question, timeout);
+        Optional<HealthQuestion.Reply> given = role.isEmpty() ? Optional.empty() : question.askOf(request -> role.get().askLeader(request, timeout));
         return given.orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
     }
 
     @Override
     public void testAlert(String receiver) throws IOException, InterruptedException {
-        LeaderHealth.Reply reply = LeaderHealth.read(askLeader(LeaderHealth.test(receiver), TEST));
-        if (!reply.isUnderstood() || !reply.error().isEmpty()) {
-            throw new HttpRefusal(
-                    502, reply.isUnderstood() ? reply.error() : "the leader's release sends no alerts: upgrade it");
+        String error = askLeader(new HealthQuestion.TestReceiver(receiver), TEST).error();
+if (!error.isEmpty()) {
+throw new HttpRefusal(502, error);
         }
     }
 

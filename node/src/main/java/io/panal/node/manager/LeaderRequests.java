@@ -107,11 +107,11 @@ final class LeaderRequests {
     }
 
     private static byte[] request(Optional<Command> command) {
-        byte[] content = command.map(Codec.BINARY::write).orElse(new byte[0]);
-        return ByteBuffer.allocate(1 + content.length)
-                .put(command.isPresent() ? ManagerCalls.COMMAND : ManagerCalls.VERSION)
-                .put(content)
-                .array();
+        return command.map(given -> request(ManagerCalls.COMMAND, Codec.BINARY.write(given))).orElse(new byte[] {ManagerCalls.VERSION});
+    }
+
+    private static byte[] request(byte kind, byte[] content) {
+        return ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
     }
 
     private static LeaderRequest.Event answer(Optional<Command> command, byte[] answer) {
@@ -124,11 +124,7 @@ final class LeaderRequests {
     ///
     /// @return the reason if it refuses; empty if it relays the stream
     Optional<String> relay(StreamRelays.Order order, Deadline deadline) throws IOException, InterruptedException {
-        byte[] content = Codec.BINARY.write(order);
-        byte[] request = ByteBuffer.allocate(1 + content.length)
-                .put(ManagerCalls.RELAY)
-                .put(content)
-                .array();
+        byte[] request = request(ManagerCalls.RELAY, Codec.BINARY.write(order));
         Optional<byte[]> answer = forwarded(request, deadline);
         String why = answer.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
                 .orElse(Answers.NO_LEADER.why());
@@ -138,10 +134,7 @@ final class LeaderRequests {
     /// Waits for a leader, but never repeats a question that one may have received.
     Optional<byte[]> ask(byte[] question, UnaryOperator<byte[]> own, Deadline deadline)
             throws IOException, InterruptedException {
-        byte[] request = ByteBuffer.allocate(1 + question.length)
-                .put(ManagerCalls.HEALTH)
-                .put(question)
-                .array();
+        byte[] request = request(ManagerCalls.HEALTH, question);
         while (!deadline.isOver() && manager.halt().isEmpty()) {
             long seen = leadership.count();
             Optional<byte[]> answer =
