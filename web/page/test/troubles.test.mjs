@@ -1,7 +1,7 @@
 // What the overview calls a trouble.
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
-import { troublesOf } from '../src/dashboard/troubles.js';
+import { troubledBy, troublesOf } from '../src/dashboard/troubles.js';
 
 /** @param {object[]} things */
 const byId = (things) => new Map(things.map((/** @type {any} */ thing) => [thing.name, { id: thing.name, ...thing }]));
@@ -28,4 +28,10 @@ test('services come in the order of their urgency', () => {
     const conditions = ['healthy', 'waiting', 'completed', 'failed', 'stopped', 'degraded', 'updating', 'crashing', 'paused'];
     const services = conditions.map((condition) => ({ name: condition, condition }));
     assert.deepEqual(found([manager('a')], services), ['crashing', 'failed', 'paused', 'degraded', 'waiting']);
+});
+
+test("the leader says which services are in trouble, unless it is Docker's", () => {
+    const services = /** @type {ClusterService[]} */ ([{ id: 'overloaded', condition: 'healthy' }, { id: 'dependent', condition: 'waiting' }]);
+    assert.deepEqual(services.map(troubledBy({ lists: true, problems: [{ type: 'service', object: 'overloaded' }] })), [true, false]);
+    assert.deepEqual(services.map(troubledBy({ lists: false, problems: [] })), [false, true]);
 });

@@ -15,7 +15,9 @@ import { path } from '../route.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { Loading, Missing } from './Page.js';
+import { useProblems } from './Problems.js';
 import { SECTIONS } from './sections.js';
+import { troubledBy } from './troubles.js';
 
 /**
  * What each page gets.
@@ -24,6 +26,8 @@ import { SECTIONS } from './sections.js';
  * @property {string} scope where its calls begin: `/api/cluster` or `/api/sessions/KEY`
  * @property {import('../live.js').Live} live
  * @property {Picture} picture the newest
+ * @property {ReturnType<typeof useProblems>} problems only on the pages that judge services
+ * @property {(service: ClusterService) => boolean} isTroubled
  * @property {import('../rights.js').Rights} rights
  * @property {boolean} isLimited the dashboard's key is not an administrator's
  * @property {(section: string, ...names: string[]) => string} link the address of a page: `link('services', 'web', 'logs')`
@@ -48,6 +52,7 @@ export function Dashboard({ base, scope, back }) {
     const granted = useSignal(back ? EVERYTHING : null);
     const main = useRef(/** @type {HTMLElement | null} */ (null));
     const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decoded);
+    const problems = useProblems(scope, ['', 'services', 'stacks'].includes(key) ? live.picture.value : null);
     useEffect(() => live.close, [live]);
     useEffect(() => {
         // The header says why, if the connection fails.
@@ -80,7 +85,7 @@ export function Dashboard({ base, scope, back }) {
         if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
         if (!picture || !about.value || (!granted.value && !isStale)) return html`<${Loading} />`;
         if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} />`;
-        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
+        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, problems, isTroubled: troubledBy(problems.value), rights, link, isLimited: !granted.value?.admin }} name=${name} tab=${tab ?? ''} />`;
     }
 
     return html`<div class="dashboard" data-freshness=${live.freshness.value.state}>

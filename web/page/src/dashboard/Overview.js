@@ -10,10 +10,10 @@ import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
-import { problemCards, useProblems } from './Problems.js';
+import { problemCards } from './Problems.js';
 import { byName } from './Table.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
-import { isMissed, isTroubled, troublesOf } from './troubles.js';
+import { isMissed, looksTroubled, troublesOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
@@ -40,7 +40,7 @@ function cardOf(cluster, trouble, at) {
 function Troubles({ cluster }) {
     const isWhole = useSignal(false);
     const { picture, live } = cluster;
-    const { value, failure } = useProblems(cluster);
+    const { value, failure } = cluster.problems;
     const own = () => troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
     const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES) : value ? own() : [];
     if (cards.length) {
@@ -52,14 +52,14 @@ function Troubles({ cluster }) {
     }
     // Old data proves nothing about now.
     if (live.freshness.value.state === 'stale' || !picture.reachable || !value || failure) return null;
-    const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy' || isTroubled(service)).length;
+    const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy' || looksTroubled(service)).length;
     return html`<p class=${'verdict notice ' + (changing ? 'busy' : 'good')} role="status">
         <${Icon} name=${changing ? 'clock' : 'check'} />${changing ? say('dashboard.changing', { count: changing }) : say('dashboard.allWell')}
     </p>`;
 }
 
 /** @param {{ cluster: Cluster }} given */
-function Counts({ cluster: { picture, link } }) {
+function Counts({ cluster: { picture, link, isTroubled } }) {
     const nodes = [...picture.nodes.values()];
     const managers = nodes.filter((node) => node.role === 'manager');
     const services = [...picture.services.values()];
@@ -78,7 +78,7 @@ function Counts({ cluster: { picture, link } }) {
 }
 
 /** Each stack with a square for each of its services. @param {{ cluster: Cluster }} given */
-function Stacks({ cluster: { picture, link } }) {
+function Stacks({ cluster: { picture, link, isTroubled } }) {
     /** @type {Map<string, ClusterService[]>} */
     const stacks = new Map();
     for (const service of [...picture.services.values()].sort(byName)) stacks.set(service.stack, [...(stacks.get(service.stack) ?? []), service]);

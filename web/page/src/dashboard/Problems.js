@@ -3,7 +3,7 @@ import { html } from '../parts/html.js';
 import { language, say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
-import { isTroubled, urgencyOf } from './troubles.js';
+import { looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 /** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string }} Problem */
@@ -11,8 +11,8 @@ import { isTroubled, urgencyOf } from './troubles.js';
 /** Time alone makes a problem, so no event reports it. */
 const EVERY_MS = 3000;
 
-/** @param {Cluster} cluster @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>} */
-export const useProblems = ({ scope, picture }) => useAnswer(picture.reachable ? scope + '/problems' : null, [picture.services.size], EVERY_MS);
+/** @param {string} scope @param {Picture | null} picture null asks nothing @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>} */
+export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [picture?.services.size], EVERY_MS);
 
 /** The swarm speaks English, and puts commands between backticks. @param {string} text */
 const sentence = (text) =>
@@ -37,10 +37,16 @@ export function problemCards(cluster, problems, detailed) {
         .toSorted((one, other) => rank(serviceOf(one)) - rank(serviceOf(other)))
         .map((problem, at) => {
             const service = serviceOf(problem);
-            if (service && isTroubled(service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} isBrief=${at >= detailed} />`;
+            if (service && looksTroubled(service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} isBrief=${at >= detailed} />`;
             const kind = problem.severity === 'critical' ? 'bad' : 'warn';
             return html`<${TroubleCard} key=${problem.id} kind=${kind} name=${problem.name || 'Swarm'} link=${linkOf(cluster, problem)} at=${problem.since}>
                 ${problem.cause ? [problem.cause, problem.cure].filter(Boolean).map(sentence) : html`<p>${say('dashboard.askAdministrator')}</p>`}
             <//>`;
         });
+}
+
+/** The card of a service that is in trouble. @param {Cluster} cluster @param {ClusterService} service @param {boolean} [isOnItsPage] */
+export function serviceCard(cluster, service, isOnItsPage) {
+    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} isOnItsPage=${isOnItsPage} />`;
+    return problemCards(cluster, cluster.problems.value?.problems.filter(({ object }) => object === service.id) ?? [], 0);
 }

@@ -12,11 +12,10 @@ import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { Ago } from './formats.js';
 import { Actions, Answered, Facts, Missing, Page, Section } from './Page.js';
+import { serviceCard } from './Problems.js';
 import { portsOf, ServiceMark, tasksOf } from './Services.js';
 import { byName, Table } from './Table.js';
 import { hasEnded, TaskTable } from './Tasks.js';
-import { ServiceTrouble } from './Trouble.js';
-import { isTroubled } from './troubles.js';
 
 /** @typedef {{ cluster: import('./Dashboard.js').Cluster, service: ClusterService }} Given */
 
@@ -45,7 +44,7 @@ function Summary({ cluster, service }) {
         [say('dashboard.section.secrets'), several('secrets', service.secrets, rights.deploys(service.stack))],
         [say('dashboard.section.configs'), several('configs', service.configs, rights.deploys(service.stack))],
     ];
-    return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
+    return html`${cluster.isTroubled(service) && serviceCard(cluster, service, true)}
         <${Facts} of=${facts} />
         <${Scaling} cluster=${cluster} service=${service} />
         ${(current.length > 0 || !isJob) &&

@@ -11,10 +11,21 @@ const CONDITIONS = { crashing: 'bad', failed: 'bad', paused: 'bad', degraded: 'w
 const WORST_FIRST = Object.keys(CONDITIONS);
 
 /** @param {ClusterService} service */
-export const isTroubled = (service) => service.condition in CONDITIONS;
+export const looksTroubled = (service) => service.condition in CONDITIONS;
+
+/**
+ * Whether a service needs an operator: the leader's word, if it has a list.
+ *
+ * @param {{ lists: boolean, problems: { type: string, object: string }[] } | undefined} list
+ * @returns {(service: ClusterService) => boolean}
+ */
+export function troubledBy(list) {
+    const listed = new Set(list?.problems.filter(({ type }) => type === 'service').map(({ object }) => object));
+    return list?.lists ? (service) => listed.has(service.id) : looksTroubled;
+}
 
 /** Sorts services that need an operator before all others. @param {ClusterService} service */
-export const urgencyOf = (service) => (isTroubled(service) ? WORST_FIRST.indexOf(service.condition) : WORST_FIRST.length);
+export const urgencyOf = (service) => (looksTroubled(service) ? WORST_FIRST.indexOf(service.condition) : WORST_FIRST.length);
 
 /** A drained node is switched off on purpose, unless the managers need its vote. @param {ClusterNode} node */
 export function isMissed(node) {
@@ -33,7 +44,7 @@ export function troublesOf(picture) {
     if (managers.length && spare < 0) found.push({ key: 'quorum', kind: 'bad', what: 'quorum' });
     if (there < managers.length && spare === 0) found.push({ key: 'quorum', kind: 'bad', what: 'lastManager' });
     for (const node of nodes.filter(isMissed)) found.push({ key: node.id, kind: 'bad', what: 'node', node });
-    const services = [...picture.services.values()].filter(isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other) || one.name.localeCompare(other.name));
+    const services = [...picture.services.values()].filter(looksTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other) || one.name.localeCompare(other.name));
     for (const service of services) found.push({ key: service.id, kind: CONDITIONS[service.condition], what: 'service', service });
     return found;
 }

@@ -5,8 +5,8 @@ import { useAnswer } from '../dashboard/answers.js';
 import { Ago } from '../dashboard/formats.js';
 import { ServiceTable } from '../dashboard/Services.js';
 import { byName, Table } from '../dashboard/Table.js';
-import { ServiceTrouble } from '../dashboard/Trouble.js';
-import { isTroubled, urgencyOf } from '../dashboard/troubles.js';
+import { serviceCard } from '../dashboard/Problems.js';
+import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
 import { Logs } from '../logs/Logs.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
@@ -28,18 +28,18 @@ import { NewStack, StackFile } from './StackFile.js';
 
 const TROUBLES = 4;
 
-/** A stack is as well as its worst service. @param {Stack} stack @returns {[kind: string, text: string]} */
-function stateOf({ services }) {
+/** A stack is as well as its worst service. @param {Cluster} cluster @param {Stack} stack @returns {[kind: string, text: string]} */
+function stateOf({ isTroubled }, { services }) {
     const kinds = services.map((service) => conditionOf(service)[0]);
     const troubled = services.filter(isTroubled).length;
     if (troubled) return [kinds.includes('bad') ? 'bad' : 'warn', say('stacks.troubled', { troubled, all: services.length })];
-    if (kinds.includes('busy')) return ['busy', say('stacks.changing')];
+    if (kinds.includes('busy') || services.some(looksTroubled)) return ['busy', say('stacks.changing')];
     return kinds.includes('good') ? ['good', say('condition.healthy')] : conditionOf(services[0]);
 }
 
-/** @param {{ stack: Stack }} given */
-function StackMark({ stack }) {
-    const [kind, text] = stateOf(stack);
+/** @param {{ cluster: Cluster, stack: Stack }} given */
+function StackMark({ cluster, stack }) {
+    const [kind, text] = stateOf(cluster, stack);
     return html`<span class=${'mark ' + kind}>${text}</span>`;
 }
 
@@ -65,7 +65,7 @@ export function Stacks({ cluster }) {
     /** @type {import('../dashboard/Table.js').Column<Stack>[]} */
     const columns = [
         { label: say('picture.name'), value: (stack) => stack.name, cell: (stack) => html`<a class="name" href=${link('stacks', stack.name)}>${stack.name}</a>` },
-        { label: say('picture.state'), value: urgency, words: (stack) => stateOf(stack)[1], cell: (stack) => html`<${StackMark} stack=${stack} />` },
+        { label: say('picture.state'), value: urgency, words: (stack) => stateOf(cluster, stack)[1], cell: (stack) => html`<${StackMark} cluster=${cluster} stack=${stack} />` },
         { label: say('picture.services'), isNumber: true, isMinor: true, value: (stack) => stack.services.length },
         { label: say('picture.tasksHead'), isNumber: true, value: (stack) => tasks(stack, 'wanted'), cell: (stack) => `${tasks(stack, 'running')}/${tasks(stack, 'wanted')}` },
         ...useUsageColumns(cluster, 'Services', (/** @type {Stack} */ stack) => stack.services.map((service) => service.id)),
@@ -82,9 +82,9 @@ export function Stacks({ cluster }) {
 function Summary({ cluster, stack: { name, services } }) {
     const { value: progress } = useAnswer(cluster.rights.deploys(name) ? `${cluster.scope}/stacks/${encodeURIComponent(name)}/deployment` : null, [], 1000);
     const isDeployed = progress && progress.state !== 'none';
-    const troubled = services.filter(isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
-    return html`${isDeployed && html`<${Deployment} progress=${progress} isWellNow=${services.length > 0 && !troubled.length} />`}
-        ${troubled.length > 0 && html`<div class="troubles">${troubled.slice(0, TROUBLES).map((service) => html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} />`)}</div>`}
+    const troubled = services.filter(cluster.isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
+    return html`${isDeployed && html`<${Deployment} progress=${progress} isWellNow=${services.length > 0 && !troubled.length && !services.some(looksTroubled)} />`}
+        ${troubled.length > 0 && html`<div class="troubles">${troubled.slice(0, TROUBLES).map((service) => serviceCard(cluster, service))}</div>`}
         ${services.length > 0
             ? html`<${Section} title=${say('picture.services')}><${ServiceTable} cluster=${cluster} services=${services} /><//>
                   <${Usage} cluster=${cluster} of=${{ kind: 'stack', id: name }} />`
@@ -116,7 +116,7 @@ export function StackPage({ cluster, name, tab }) {
     return html`<${Page}
         title=${name}
         above=${above}
-        mark=${stack.services.length > 0 && html`<${StackMark} stack=${stack} />`}
+        mark=${stack.services.length > 0 && html`<${StackMark} cluster=${cluster} stack=${stack} />`}
         actions=${rights.deploys(name) && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
         tabs=${[...shown.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
         fills=${tab !== ''}

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Decides how a service is. Only the result for a service with [#failures] changes with time alone.
+/// Describes what a service's tasks do. Whether that is a problem, the leader decides, unless it is Docker's.
+///
+/// Only the result for a service with [#failures] changes with time alone.
 final class ServiceHealth {
     /// A failure that has been made good is told for this long.
     private static final Duration RECENT = Duration.ofMinutes(10);
@@ -96,7 +98,7 @@ final class ServiceHealth {
             return ofJob();
         }
         if (service.has("Spec.Mode.Replicated") && wanted() == 0) {
-            return ScalePolicy.of(service.strings("Spec.Labels")).isPresent()
+            return ScalePolicy.of(service.strings("Spec.Labels")).isPresent() && !service.isTrue("Stopped")
                     ? ServiceCondition.ASLEEP
                     : ServiceCondition.STOPPED;
         }

@@ -22,6 +22,8 @@ class ServiceHealthTest {
     @CsvSource(delimiter = '|', textBlock = """
             all run                      | 1            | healthy 1/1            | 1@a running/running 900 899
             none is wanted               | 0            | stopped 0/0            |
+            it waits for a request       | 0 scaled     | asleep 0/0             |
+            a user has scaled it to zero | 0 stopped    | stopped 0/0            |
             the first start              | 1            | starting 0/1           | 1@a preparing/running 3 2
             no node fits                 | 1            | waiting 0/1            | 1@ pending/running 3 2 error
             one failure, not made good   | 1            | degraded 0/1 1         | 1@a ready/ready 2 1, 1@a failed/shutdown 3600 2
@@ -117,6 +119,9 @@ class ServiceHealthTest {
         }
         if (words[1].equals("schedule")) {
             service.make("Spec.Labels").put("io.panal.schedule", "{}");
+        } else if (List.of("scaled", "stopped").contains(words[1])) {
+            service.make("Spec.Labels").put("io.panal.scale.min", "0").put("io.panal.scale.max", "2").put("io.panal.scale.requests", "5");
+            service.put("Stopped", words[1].equals("stopped"));
         } else {
             service.make("UpdateStatus").put("State", words[1]);
         }
