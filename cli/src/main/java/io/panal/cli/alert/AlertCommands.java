@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.health.Receiver;
 import io.panal.core.model.Secret;
 import io.panal.core.text.Durations;
@@ -125,7 +126,7 @@ public final class AlertCommands {
         } else {
             labels.put(OWNED, "true");
             engine.post(
-                    "/secrets/create",
+                    Operation.SECRET_CREATE,
                     Map.of(
                             "Name",
                             name,
@@ -176,9 +177,8 @@ public final class AlertCommands {
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject secret : session.engine()
-                .list(RequestPath.of("/secrets")
-                        .filters(Map.of("label", List.of(Secret.ALERT_FORMAT)))
-                        .toString())) {
+                .list(RequestPath.of(Operation.SECRET_LIST)
+                        .filters(Map.of("label", List.of(Secret.ALERT_FORMAT))))) {
             Map<String, String> labels = secret.strings("Spec.Labels");
             String fine = labels.containsKey(Receiver.DELIVERED) ? "delivered" : "nothing sent yet";
             Map<String, @Nullable Object> row = new HashMap<>();
@@ -197,9 +197,7 @@ public final class AlertCommands {
 
     private static int test(Arguments arguments, Session session) throws CommandFailure, IOException {
         session.engine()
-                .post(
-                        RequestPath.of("/panal/alerts/", arguments.operand(0), "/test")
-                                .toString(),
+                .post(RequestPath.of(Operation.ALERT_TEST, arguments.operand(0)),
                         null);
         session.out().println(arguments.operand(0) + " has accepted the test.");
         return 0;
@@ -212,7 +210,7 @@ public final class AlertCommands {
                         () -> CommandFailure.because("there is no receiver %s: see `panal alert ls`".formatted(name)));
         Map<String, String> labels = new TreeMap<>(secret.strings("Spec.Labels"));
         if (labels.containsKey(OWNED)) {
-            session.engine().delete("/secrets/" + secret.text("ID"));
+            session.engine().delete(Operation.SECRET_REMOVE, secret.text("ID"));
         } else {
             labels.keySet().removeIf(label -> label.startsWith(Receiver.PREFIX));
             relabel(secret, labels, session.engine());
@@ -222,9 +220,8 @@ public final class AlertCommands {
 
     private static Optional<JsonObject> secret(String name, EngineClient engine) throws IOException {
         return engine
-                .list(RequestPath.of("/secrets")
-                        .filters(Map.of("name", List.of(name)))
-                        .toString())
+                .list(RequestPath.of(Operation.SECRET_LIST)
+                        .filters(Map.of("name", List.of(name))))
                 .stream()
                 .filter(secret -> secret.text("Spec.Name").equals(name))
                 .findFirst();
@@ -235,10 +232,8 @@ public final class AlertCommands {
     }
 
     private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {
-        engine.post(
-                RequestPath.of("/secrets/", secret.text("ID"), "/update")
-                        .with("version", secret.number("Version.Index"))
-                        .toString(),
+        engine.post(RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
+                        .with("version", secret.number("Version.Index")),
                 secret.tree("Spec").put("Labels", labels).map());
     }
 }

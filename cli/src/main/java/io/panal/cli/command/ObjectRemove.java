@@ -3,16 +3,15 @@ package io.panal.cli.command;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// An `rm` for several objects, which continues after an error and reports all errors at the end.
-///
-/// @param path the request's path before the name
-public record ObjectRemove(String path) implements Subcommand.Action {
-    public static Subcommand command(CommandUsage usage, String path) {
-        return new Subcommand.Leaf(usage, new ObjectRemove(path));
+public record ObjectRemove(Operation operation) implements Subcommand.Action {
+    public static Subcommand command(CommandUsage usage, Operation operation) {
+        return new Subcommand.Leaf(usage, new ObjectRemove(operation));
     }
 
     @Override
@@ -20,7 +19,7 @@ public record ObjectRemove(String path) implements Subcommand.Action {
         List<String> errors = new ArrayList<>();
         for (String reference : arguments.operands()) {
             try {
-                session.engine().delete(RequestPath.of(path, reference).toString());
+                session.engine().delete(operation, reference);
                 session.out().println(reference);
             } catch (RefusedException refused) {
                 if (refused.isNotFound() && arguments.isOn("force")) {
@@ -31,7 +30,7 @@ public record ObjectRemove(String path) implements Subcommand.Action {
         }
         if (!errors.isEmpty()) {
             // The docker client adds this when it cannot remove a network.
-            String end = path.equals("/networks/") ? "\nexit status 1" : "";
+            String end = operation == Operation.NETWORK_REMOVE ? "\nexit status 1" : "";
             throw CommandFailure.because(String.join("\n", errors) + end);
         }
         return 0;

@@ -12,6 +12,7 @@ import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.host.FirewallPermission;
 import io.panal.core.model.Condition.Kind;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class DoctorCommand implements Subcommand.Action {
                     + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
-    private static final String OWN_NETWORKS = "/panal/network?compare=false";
+    private static final RequestPath OWN_NETWORKS = RequestPath.of(Operation.NETWORK_CHECK).with("compare", false);
     private static final Path INSTALLED_PAGE = Path.of("/usr/share/doc/panal/manual/reference/problems.html");
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
@@ -119,9 +120,8 @@ public final class DoctorCommand implements Subcommand.Action {
             }
             say.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
         }
-        String repair = RequestPath.of("/panal/network/repair")
-                .filters(Map.of("node", List.of("self")))
-                .toString();
+        RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR)
+                .filters(Map.of("node", List.of("self")));
         for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
             for (JsonObject each : node.trees("Differences")) {
                 say.accept("fixed  %s (found: %s)".formatted(each.text("What"), each.text("Found")));
@@ -176,7 +176,7 @@ public final class DoctorCommand implements Subcommand.Action {
                         add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry)));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
-            String runtime = inTime(() -> engine.get("/info")).text("DefaultRuntime");
+            String runtime = inTime(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
             checks.put("new containers run by " + runtime, List.of());
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
@@ -203,7 +203,7 @@ public final class DoctorCommand implements Subcommand.Action {
             Set<String> explained = list.problems().stream()
                     .map(problem -> problem.text("Object.ID"))
                     .collect(Collectors.toSet());
-            List<JsonObject> others = inTime(() -> engine.list("/nodes")).stream()
+            List<JsonObject> others = inTime(() -> engine.list(Operation.NODE_LIST)).stream()
                     .filter(node -> !explained.contains(node.text("ID"))
                             && !node.text("ID").equals(list.node()))
                     .toList();

@@ -1,8 +1,9 @@
 package io.panal.cli.network;
 
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.Subcommand;
 import io.panal.cli.command.ObjectRemove;
+import io.panal.cli.command.Subcommand;
+import io.panal.core.access.Operation;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,6 +43,6 @@ public final class NetworkCommands {
                         List.of("panal network rm", "panal network remove"),
                         "-f, --force   Do not error if the network does not exist\n",
                         CommandUsage.Arity.SOME),
-                "/networks/");
+                Operation.NETWORK_REMOVE);
     }
 }

@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,9 +69,7 @@ final class NetworkConnect implements Subcommand.Action {
         JsonObject request =
                 JsonObject.empty().put("Container", arguments.operand(1)).put("EndpointConfig", place.map());
         session.engine()
-                .post(
-                        RequestPath.of("/networks/", arguments.operand(0), "/connect")
-                                .toString(),
+                .post(RequestPath.of(Operation.NETWORK_CONNECT, arguments.operand(0)),
                         request.map());
         return 0;
     }

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.model.Ipv6Subnet;
 import java.io.IOException;
@@ -75,7 +76,7 @@ final class NetworkCreate implements Subcommand.Action {
             // Without this, older daemons create a second network with the same name.
             request.put("CheckDuplicate", true);
         }
-        JsonObject created = session.engine().post("/networks/create", request.map());
+        JsonObject created = session.engine().post(Operation.NETWORK_CREATE, request.map());
         if (!created.text("Warning").isEmpty()) {
             session.err().println("WARNING: " + created.text("Warning"));
         }

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Map;
 
@@ -27,9 +28,7 @@ final class NetworkDisconnect implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         session.engine()
-                .post(
-                        RequestPath.of("/networks/", arguments.operand(0), "/disconnect")
-                                .toString(),
+                .post(RequestPath.of(Operation.NETWORK_DISCONNECT, arguments.operand(0)),
                         Map.of("Container", arguments.operand(1), "Force", arguments.isOn("force")));
         return 0;
     }

@@ -8,6 +8,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +52,11 @@ final class NetworkDoctor implements Subcommand.Action {
         Map<String, List<String>> limit = arguments.has("node") ? Map.of("node", arguments.all("node")) : Map.of();
         if (fix) {
             JsonObject mended = session.engine()
-                    .post(RequestPath.of("/panal/network/repair").filters(limit).toString(), null);
+                    .post(RequestPath.of(Operation.NETWORK_REPAIR).filters(limit), null);
             print(session, talks ? "Repaired:" : "", format, rows(mended, true));
         }
         JsonObject found = session.engine()
-                .get(RequestPath.of("/panal/network").filters(limit).toString());
+                .get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit));
         List<JsonObject> nodes = found.trees("Nodes");
         List<Map<String, @Nullable Object>> differences = rows(found, false);
         print(session, talks && fix ? "Remaining differences:" : "", format, differences);

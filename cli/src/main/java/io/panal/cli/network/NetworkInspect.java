@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `network inspect`.
@@ -32,8 +33,8 @@ final class NetworkInspect implements Subcommand.Action {
                 arguments.text("format"),
                 Inspection.Kind.ANY,
                 reference -> {
-                    RequestPath query = RequestPath.of("/networks/", reference);
-                    return session.engine().get((verbose ? query.with("verbose", true) : query).toString());
+                    RequestPath query = RequestPath.of(Operation.NETWORK_INSPECT, reference);
+                    return session.engine().get((verbose ? query.with("verbose", true) : query));
                 },
                 session);
     }

@@ -10,6 +10,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class NetworkList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> networks = session.engine()
-                .list(RequestPath.of("/networks").filters(arguments.filters()).toString());
+                .list(RequestPath.of(Operation.NETWORK_LIST).filters(arguments.filters()));
         networks.sort((one, other) -> Text.NATURAL.compare(one.text("Name"), other.text("Name")));
         boolean shorten = !arguments.isOn("no-trunc");
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();

@@ -7,6 +7,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -33,10 +34,8 @@ final class NetworkPrune implements Subcommand.Action {
             return 0;
         }
         List<String> removed = session.engine()
-                .post(
-                        RequestPath.of("/networks/prune")
-                                .filters(arguments.filters())
-                                .toString(),
+                .post(RequestPath.of(Operation.NETWORK_PRUNE)
+                                .filters(arguments.filters()),
                         null)
                 .texts("NetworksDeleted");
         if (!removed.isEmpty()) {

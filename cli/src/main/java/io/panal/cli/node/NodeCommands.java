@@ -5,6 +5,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -42,17 +43,17 @@ public final class NodeCommands {
         if (!reference.equals("self")) {
             return reference;
         }
-        JsonObject info = engine.get("/info");
+        JsonObject info = engine.get(Operation.SYSTEM_INFO);
         String id = info.text("Swarm.NodeID");
         if (id.isEmpty()) {
             // The daemon's refusal to list nodes contains the reason.
-            engine.list("/nodes");
+            engine.list(Operation.NODE_LIST);
             throw CommandFailure.because("node ID not found in /info");
         }
         return id;
     }
 
     static JsonObject node(EngineClient engine, String reference) throws IOException {
-        return engine.get(RequestPath.of("/nodes/", reference).toString());
+        return engine.get(Operation.NODE_INSPECT, reference);
     }
 }

@@ -9,6 +9,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,11 +52,11 @@ final class NodeList implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
         List<JsonObject> nodes = session.engine()
-                .list(RequestPath.of("/nodes").filters(arguments.filters()).toString());
+                .list(RequestPath.of(Operation.NODE_LIST).filters(arguments.filters()));
         nodes.sort((one, other) ->
                 Text.NATURAL.compare(one.text("Description.Hostname"), other.text("Description.Hostname")));
         JsonObject info =
-                nodes.isEmpty() || quiet ? JsonObject.empty() : session.engine().get("/info");
+                nodes.isEmpty() || quiet ? JsonObject.empty() : session.engine().get(Operation.SYSTEM_INFO);
         List<Map<String, @Nullable Object>> rows = new ArrayList<>(nodes.size());
         for (JsonObject node : nodes) {
             rows.add(row(node, info));

@@ -9,6 +9,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ final class NodePs implements Subcommand.Action {
             Map<String, List<String>> filters = arguments.filters();
             filters.put("node", ids);
             List<JsonObject> tasks = session.engine()
-                    .list(RequestPath.of("/tasks").filters(filters).toString());
+                    .list(RequestPath.of(Operation.TASK_LIST).filters(filters));
             // Unlike in `service ps`, docker shortens ids here even if it prints nothing else.
             TaskRows.print(tasks, !arguments.isOn("no-trunc"), arguments, session);
         }

@@ -10,6 +10,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,11 +41,11 @@ final class NodeRebalance implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        JsonObject plan = engine.get(path("/panal/rebalance/plan", arguments));
+        JsonObject plan = engine.get(path(Operation.REBALANCE_PLAN, arguments));
         for (JsonObject staying : plan.trees("Staying")) {
             session.out().println("%s is left alone: %s.".formatted(staying.text("Service"), staying.text("Reason")));
         }
-        String path = path("/panal/rebalance", arguments);
+        RequestPath path = path(Operation.REBALANCE_LIST, arguments);
         if (arguments.isOn("dry-run")) {
             table(plan.trees("Moves"), session);
         } else {
@@ -53,7 +54,7 @@ final class NodeRebalance implements Subcommand.Action {
                     .filter(one -> !one.isTrue("UnderWay"))
                     .map(NodeRebalance::identity)
                     .collect(Collectors.toSet());
-            var _ = engine.post(path, null);
+            var _ = engine.post(path(Operation.REBALANCE_BEGIN, arguments), null);
             List<JsonObject> begun = current(engine, path, over);
             table(moves(begun), session);
             if (!arguments.isOn("detach") && !begun.isEmpty()) {
@@ -66,17 +67,16 @@ final class NodeRebalance implements Subcommand.Action {
         return 0;
     }
 
-    private static String path(String base, Arguments arguments) {
-        return RequestPath.of(base)
-                .with("services", String.join(",", arguments.operands()))
-                .toString();
+    private static RequestPath path(Operation operation, Arguments arguments) {
+        return RequestPath.of(operation)
+                .with("services", String.join(",", arguments.operands()));
     }
 
     private static String identity(JsonObject rebalance) {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
-    private static List<JsonObject> current(EngineClient engine, String path, Set<String> over) throws IOException {
+    private static List<JsonObject> current(EngineClient engine, RequestPath path, Set<String> over) throws IOException {
         return engine.list(path).stream()
                 .filter(one -> !over.contains(identity(one)))
                 .toList();
@@ -96,7 +96,7 @@ final class NodeRebalance implements Subcommand.Action {
     }
 
     /// Prints each change of a move, until all rebalances have ended.
-    private static List<JsonObject> follow(Session session, String path, Set<String> over)
+    private static List<JsonObject> follow(Session session, RequestPath path, Set<String> over)
             throws CommandFailure, IOException {
         Map<String, String> said = new HashMap<>();
         while (true) {

@@ -7,6 +7,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -29,8 +30,8 @@ final class NodeRemove implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         return OneByOne.run(arguments.operands(), reference -> {
-            RequestPath query = RequestPath.of("/nodes/", reference);
-            session.engine().delete((arguments.isOn("force") ? query.with("force", 1) : query).toString());
+            RequestPath query = RequestPath.of(Operation.NODE_REMOVE, reference);
+            session.engine().delete((arguments.isOn("force") ? query.with("force", 1) : query));
             session.out().println(reference);
         });
     }

@@ -8,6 +8,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `node update`.
@@ -56,7 +57,7 @@ final class NodeUpdate implements Subcommand.Action {
     /// Sends a node's changed spec with the version that was read.
     static void send(EngineClient engine, JsonObject node) throws IOException {
         RequestPath query =
-                RequestPath.of("/nodes/", node.text("ID"), "/update").with("version", node.number("Version.Index"));
-        engine.post(query.toString(), node.tree("Spec").map());
+                RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index"));
+        engine.post(query, node.tree("Spec").map());
     }
 }

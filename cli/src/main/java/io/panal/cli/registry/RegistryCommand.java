@@ -8,6 +8,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,10 +58,10 @@ public final class RegistryCommand implements Subcommand.Action {
 
     private static int open(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        String keeper = engine.get("/swarm").strings("Spec.Labels").getOrDefault(LABEL, "");
+        String keeper = engine.get(Operation.SWARM_INSPECT).strings("Spec.Labels").getOrDefault(LABEL, "");
         JsonObject now = keeper.isEmpty() || isGone(engine, keeper)
-                ? keep(engine, engine.get("/info").text("Swarm.NodeID"))
-                : engine.get("/panal/registry");
+                ? keep(engine, engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
+                : engine.get(Operation.REGISTRY);
         int status = tell(session, now);
         if (status == 0) {
             session.out().print("""
@@ -78,7 +79,7 @@ public final class RegistryCommand implements Subcommand.Action {
     /// Whether the node that stores the images is missing, not ready or no manager. Another node then takes over
     /// with an empty registry.
     private static boolean isGone(EngineClient engine, String keeper) throws IOException {
-        return engine.list("/nodes").stream()
+        return engine.list(Operation.NODE_LIST).stream()
                 .noneMatch(node -> node.text("ID").equals(keeper)
                         && node.text("Spec.Role").equals("manager")
                         && node.text("Status.State").equals("ready"));
@@ -87,7 +88,7 @@ public final class RegistryCommand implements Subcommand.Action {
     /// @param keeper the node that stores the images; empty closes the registry
     /// @return the registry's state on the daemon's node
     private static JsonObject keep(EngineClient engine, String keeper) throws IOException {
-        JsonObject swarm = engine.get("/swarm");
+        JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
         Map<String, @Nullable Object> labels = new TreeMap<>(swarm.strings("Spec.Labels"));
         if (keeper.isEmpty()) {
             labels.remove(LABEL);
@@ -95,17 +96,14 @@ public final class RegistryCommand implements Subcommand.Action {
             labels.put(LABEL, keeper);
         }
         JsonObject spec = swarm.tree("Spec").put("Labels", labels);
-        engine.post(
-                RequestPath.of("/swarm/update")
-                        .with("version", swarm.number("Version.Index"))
-                        .toString(),
+        engine.post(RequestPath.of(Operation.SWARM_UPDATE)
+                        .with("version", swarm.number("Version.Index")),
                 spec.map());
-        return engine.get(
-                RequestPath.of("/panal/registry").with("keeper", keeper).toString());
+        return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", keeper));
     }
 
     private static int status(Session session) throws CommandFailure, IOException {
-        JsonObject now = session.engine().get("/panal/registry");
+        JsonObject now = session.engine().get(Operation.REGISTRY);
         if (now.text("Keeper").isEmpty()) {
             session.out().println("The swarm has no registry. `panal registry` on a manager opens one.");
             return 1;
@@ -126,13 +124,13 @@ public final class RegistryCommand implements Subcommand.Action {
     /// This also works on a node that stored the images earlier.
     private static int remove(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        JsonObject now = engine.get("/panal/registry");
+        JsonObject now = engine.get(Operation.REGISTRY);
         boolean isOther = !now.text("Keeper").isEmpty()
-                && !now.text("Keeper").equals(engine.get("/info").text("Swarm.NodeID"));
+                && !now.text("Keeper").equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"));
         if (!isOther && !now.text("Keeper").isEmpty()) {
             keep(engine, "");
         }
-        engine.delete("/panal/registry");
+        engine.delete(Operation.REGISTRY_REMOVE);
         session.out()
                 .println(
                         isOther

@@ -5,6 +5,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
+import io.panal.core.access.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class RouteCommands {
                 "",
                 CommandUsage.Arity.NONE);
         return new Subcommand.Leaf(usage, (_, session) -> {
-            session.out().print(session.engine().get("/panal/routes/authority").text("Certificate"));
+            session.out().print(session.engine().get(Operation.ROUTE_AUTHORITY).text("Certificate"));
             return 0;
         });
     }
@@ -55,12 +56,7 @@ public final class RouteCommands {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.engine()
-                    .post(
-                            RequestPath.of(
-                                            "/panal/routes/",
-                                            arguments.operand(0).replaceAll("^https?://|/.*", ""),
-                                            "/renew")
-                                    .toString(),
+                    .post(RequestPath.of(Operation.ROUTE_RENEW, arguments.operand(0).replaceAll("^https?://|/.*", "")),
                             null);
             session.out().println("Asked for a new certificate. `panal route ls` shows the result.");
             return 0;
@@ -78,9 +74,8 @@ public final class RouteCommands {
             String count = arguments.text("tail", "100");
             List<String> lines = new ArrayList<>();
             for (JsonObject node : session.engine()
-                    .list(RequestPath.of("/panal/proxies")
-                            .with("requests", count)
-                            .toString())) {
+                    .list(RequestPath.of(Operation.ROUTE_PROXIES)
+                            .with("requests", count))) {
                 SwarmRoutes.problem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
                 for (String line : node.texts("Requests")) {
                     int end = line.indexOf(' ') + 1;

@@ -8,6 +8,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +43,7 @@ final class RouteList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         SwarmRoutes.Survey survey =
-                SwarmRoutes.survey(session.engine(), session.engine().list("/panal/routes"));
+                SwarmRoutes.survey(session.engine(), session.engine().list(Operation.ROUTE_LIST));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject route : survey.routes()) {
             boolean isRoute = !route.text("Name").isEmpty();

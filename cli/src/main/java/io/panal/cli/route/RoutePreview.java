@@ -10,6 +10,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Route;
@@ -52,14 +53,14 @@ final class RoutePreview implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, String> labels =
-                RouteSettings.changed(session.engine().get("/swarm").strings("Spec.Labels"), arguments);
+                RouteSettings.changed(session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
         labels.put(HttpsSettings.TRAEFIK_LABELS, "true");
         var settings = new HttpsSettings(labels);
         Optional<String> refusal = settings.refusal();
         if (refusal.isPresent()) {
             throw CommandFailure.because(refusal.get());
         }
-        List<ServiceSpec> services = session.engine().list("/services").stream()
+        List<ServiceSpec> services = session.engine().list(Operation.SERVICE_LIST).stream()
                 .map(RoutePreview::spec)
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList();

@@ -8,6 +8,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.model.HttpsSettings;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
@@ -54,16 +55,14 @@ final class RouteSettings implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         // Docker would store the labels and do nothing.
-        boolean isWaiting = session.engine().list("/panal/routes").stream()
+        boolean isWaiting = session.engine().list(Operation.ROUTE_LIST).stream()
                 .anyMatch(route -> !route.text("Problem").isEmpty());
-        JsonObject swarm = session.engine().get("/swarm");
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
         if (!labels.equals(swarm.strings("Spec.Labels"))) {
             session.engine()
-                    .post(
-                            RequestPath.of("/swarm/update")
-                                    .with("version", swarm.number("Version.Index"))
-                                    .toString(),
+                    .post(RequestPath.of(Operation.SWARM_UPDATE)
+                                    .with("version", swarm.number("Version.Index")),
                             swarm.tree("Spec")
                                     .put("Labels", new TreeMap<String, @Nullable Object>(labels))
                                     .map());

@@ -23,8 +23,4 @@ enum FileKind {
         return title;
     }
 
-    /// The API's path.
-    String path() {
-        return "/" + word + "s";
-    }
 }

@@ -1,8 +1,10 @@
 package io.panal.cli.secret;
 
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.Subcommand;
 import io.panal.cli.command.ObjectRemove;
+import io.panal.cli.command.Subcommand;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -44,7 +46,7 @@ public final class SecretCommands {
                                         List.of(path + "rm", path + "remove"),
                                         "",
                                         CommandUsage.Arity.SOME),
-                                kind.path() + "/");
+                                Verb.REMOVE.of(kind.word()));
                     default -> null;
                 });
     }

@@ -6,6 +6,8 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -52,7 +54,7 @@ record SecretCreate(FileKind kind) implements Subcommand.Action {
         }
         session.out()
                 .println(session.engine()
-                        .post(kind.path() + "/create", request.map())
+                        .post(Verb.CREATE.of(kind.word()), request.map())
                         .text("ID"));
         return 0;
     }

@@ -7,6 +7,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Task;
 import io.panal.core.text.Printable;
 import java.io.IOException;
@@ -90,12 +91,12 @@ final class CrashLoops {
     }
 
     private List<String> output(String name, JsonObject task) throws IOException {
-        RequestPath path = RequestPath.of("/tasks/", task.text("ID"), "/logs")
+        RequestPath path = RequestPath.of(Operation.TASK_LOGS, task.text("ID"))
                 .with("stdout", 1)
                 .with("stderr", 1)
                 .with("tail", OUTPUT_LINES);
         var text = new StringBuilder();
-        try (InputStream in = engine.stream(path.toString())) {
+        try (InputStream in = engine.stream(path)) {
             if (task.isTrue("Spec.ContainerSpec.TTY")) {
                 text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }

@@ -9,6 +9,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,7 +73,7 @@ public final class LogPrefixes {
     private String slot(String task) throws CommandFailure, IOException {
         try {
             return Long.toString(session.engine()
-                    .get(RequestPath.of("/tasks/", task).toString())
+                    .get(Operation.TASK_INSPECT, task)
                     .number("Slot"));
         } catch (RefusedException refused) {
             if (refused.status() != 404) {

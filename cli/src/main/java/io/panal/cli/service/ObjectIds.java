@@ -5,6 +5,8 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,9 +37,8 @@ final class ObjectIds {
     }
 
     static String networkId(EngineClient engine, String name) throws IOException {
-        return engine.get(RequestPath.of("/networks/", name)
-                        .with("scope", "swarm")
-                        .toString())
+        return engine.get(RequestPath.of(Operation.NETWORK_INSPECT, name)
+                        .with("scope", "swarm"))
                 .text("Id");
     }
 
@@ -65,17 +66,15 @@ final class ObjectIds {
 
     /// The differences between secrets and configs.
     enum Kind {
-        SECRET("secret", "/secrets", "SecretID", "SecretName"),
-        CONFIG("config", "/configs", "ConfigID", "ConfigName");
+        SECRET("secret", "SecretID", "SecretName"),
+        CONFIG("config", "ConfigID", "ConfigName");
 
         private final String word;
-        private final String path;
         private final String id;
         private final String name;
 
-        Kind(String word, String path, String id, String name) {
+        Kind(String word, String id, String name) {
             this.word = word;
-            this.path = path;
             this.id = id;
             this.name = name;
         }
@@ -104,8 +103,7 @@ final class ObjectIds {
         if (names.isEmpty()) {
             return references;
         }
-        List<JsonObject> found = engine.list(
-                RequestPath.of(kind.path).filters(Map.of("name", names)).toString());
+        List<JsonObject> found = engine.list(RequestPath.of(Verb.LIST.of(kind.word)).filters(Map.of("name", names)));
         for (JsonObject reference : references) {
             String name = reference.text(kind.name);
             JsonObject object = found.stream()

@@ -1,11 +1,12 @@
 package io.panal.cli.service;
 
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.Subcommand;
 import io.panal.cli.command.ObjectRemove;
+import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public final class ServiceCommands {
                     case "logs" -> ServiceLogs.command();
                     case "ls", "list" -> ServiceList.command();
                     case "ps" -> ServicePs.command();
-                    case "rm", "remove" -> ObjectRemove.command(REMOVE, "/services/");
+                    case "rm", "remove" -> ObjectRemove.command(REMOVE, Operation.SERVICE_REMOVE);
                     case "rollback" -> ServiceRollback.command();
                     case "scale" -> ServiceScale.command();
                     case "update" -> ServiceUpdate.command();
@@ -48,8 +49,7 @@ public final class ServiceCommands {
 
     /// The service's spec without defaults.
     static JsonObject service(EngineClient engine, String reference) throws IOException {
-        return engine.get(RequestPath.of("/services/", reference)
-                .with("insertDefaults", false)
-                .toString());
+        return engine.get(RequestPath.of(Operation.SERVICE_INSPECT, reference)
+                .with("insertDefaults", false));
     }
 }

@@ -5,9 +5,11 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Convergence;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ final class ServiceCreate implements Subcommand.Action {
         Spec spec = spec(arguments, session);
         ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
         JsonObject created =
-                session.engine().post("/services/create", spec.tree().map(), answer.headers());
+                session.engine().post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), answer.headers());
         List<String> warnings = new ArrayList<>(answer.warnings());
         warnings.addAll(created.texts("Warnings"));
         if (!created.text("Warning").isEmpty()) {

@@ -9,6 +9,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -77,8 +78,8 @@ final class ServiceInspect implements Subcommand.Action {
         Inspection.Pretty pretty = service -> {
             for (JsonObject network : service.trees("Spec.TaskTemplate.Networks")) {
                 String target = network.text("Target");
-                RequestPath query = RequestPath.of("/networks/", target).with("scope", "swarm");
-                networks.put(target, session.engine().get(query.toString()).text("Name"));
+                RequestPath query = RequestPath.of(Operation.NETWORK_INSPECT, target).with("scope", "swarm");
+                networks.put(target, session.engine().get(query).text("Name"));
             }
             return ServicePretty.show(service, networks, session.now());
         };
@@ -87,8 +88,8 @@ final class ServiceInspect implements Subcommand.Action {
 
     private static JsonObject service(Session session, String reference) throws CommandFailure, IOException {
         try {
-            RequestPath query = RequestPath.of("/services/", reference).with("insertDefaults", true);
-            JsonObject service = session.engine().get(query.toString());
+            RequestPath query = RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", true);
+            JsonObject service = session.engine().get(query);
             order(service.tree("Spec.TaskTemplate.ContainerSpec"));
             order(service.tree("PreviousSpec.TaskTemplate.ContainerSpec"));
             return service;

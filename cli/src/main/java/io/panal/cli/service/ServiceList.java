@@ -8,6 +8,7 @@ import io.panal.cli.shown.ServiceRows;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -32,11 +33,11 @@ final class ServiceList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
-        RequestPath query = RequestPath.of("/services").filters(arguments.filters());
+        RequestPath query = RequestPath.of(Operation.SERVICE_LIST).filters(arguments.filters());
         if (!quiet) {
             query.with("status", true);
         }
-        List<JsonObject> services = session.engine().list(query.toString());
+        List<JsonObject> services = session.engine().list(query);
         String format = arguments.text("format");
         boolean isTable = format.isEmpty() || format.equals("table");
         session.out().print(ServiceRows.render(quiet && isTable ? "{{.ID}}" : format, services));

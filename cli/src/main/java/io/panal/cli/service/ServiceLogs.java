@@ -10,6 +10,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -45,7 +46,7 @@ public final class ServiceLogs implements Subcommand.Action {
     /// The source of the logs.
     ///
     /// @param digits of the largest slot number
-    private record Source(String path, boolean tty, int digits) {}
+    private record Source(Operation logs, boolean tty, int digits) {}
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
@@ -54,7 +55,7 @@ public final class ServiceLogs implements Subcommand.Action {
         if (source.tty() && !raw) {
             throw CommandFailure.because("tty service logs only supported with --raw");
         }
-        RequestPath query = query(RequestPath.of(source.path(), arguments.operand(0), "/logs"), arguments);
+        RequestPath query = query(RequestPath.of(source.logs(), arguments.operand(0)), arguments);
         // A line's details contain its origin, so request them unless the user wants raw lines.
         if (!raw || arguments.isOn("details")) {
             query.with("details", 1);
@@ -63,7 +64,7 @@ public final class ServiceLogs implements Subcommand.Action {
             query.with("timestamps", 1);
         }
         session.engine().version();
-        try (InputStream stream = session.engine().stream(query.toString())) {
+        try (InputStream stream = session.engine().stream(query)) {
             if (source.tty()) {
                 FrameReader.copyPlain(stream, session);
             } else if (raw) {
@@ -93,7 +94,7 @@ public final class ServiceLogs implements Subcommand.Action {
             JsonObject service = ServiceCommands.service(session.engine(), reference);
             String replicas = Long.toString(service.number("Spec.Mode.Replicated.Replicas"));
             int digits = service.has("Spec.Mode.Replicated.Replicas") ? replicas.length() : 0;
-            return new Source("/services/", service.isTrue("Spec.TaskTemplate.ContainerSpec.TTY"), digits);
+            return new Source(Operation.SERVICE_LOGS, service.isTrue("Spec.TaskTemplate.ContainerSpec.TTY"), digits);
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw refused;
@@ -101,9 +102,9 @@ public final class ServiceLogs implements Subcommand.Action {
         }
         try {
             JsonObject task =
-                    session.engine().get(RequestPath.of("/tasks/", reference).toString());
+                    session.engine().get(Operation.TASK_INSPECT, reference);
             int digits = Long.toString(task.number("Slot")).length();
-            return new Source("/tasks/", task.isTrue("Spec.ContainerSpec.TTY"), digits);
+            return new Source(Operation.TASK_LOGS, task.isTrue("Spec.ContainerSpec.TTY"), digits);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 throw CommandFailure.because("no such task or service: " + reference);

@@ -8,6 +8,7 @@ import io.panal.cli.shown.TaskRows;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,13 +40,11 @@ final class ServicePs implements Subcommand.Action {
         Map<String, List<String>> filters = arguments.filters();
         List<String> references = arguments.operands();
         List<JsonObject> byId = session.engine()
-                .list(RequestPath.of("/services")
-                        .filters(Map.of("id", references))
-                        .toString());
+                .list(RequestPath.of(Operation.SERVICE_LIST)
+                        .filters(Map.of("id", references)));
         List<JsonObject> byName = session.engine()
-                .list(RequestPath.of("/services")
-                        .filters(Map.of("name", references))
-                        .toString());
+                .list(RequestPath.of(Operation.SERVICE_LIST)
+                        .filters(Map.of("name", references)));
         List<String> ids = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String reference : references) {
@@ -60,7 +59,7 @@ final class ServicePs implements Subcommand.Action {
             filters.put("service", ids);
             resolveSelf(filters, session);
             List<JsonObject> tasks = session.engine()
-                    .list(RequestPath.of("/tasks").filters(filters).toString());
+                    .list(RequestPath.of(Operation.TASK_LIST).filters(filters));
             TaskRows.print(tasks, arguments, session);
         }
         if (!missing.isEmpty()) {
@@ -98,7 +97,7 @@ final class ServicePs implements Subcommand.Action {
         List<String> nodes = filters.getOrDefault("node", List.of());
         if (nodes.contains("self")) {
             List<String> resolved = new ArrayList<>(nodes);
-            String id = session.engine().get("/info").text("Swarm.NodeID");
+            String id = session.engine().get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
             resolved.replaceAll(node -> node.equals("self") ? id : node);
             filters.put("node", resolved);
         }

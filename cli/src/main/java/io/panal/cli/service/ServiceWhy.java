@@ -13,6 +13,7 @@ import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.Reasons;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.model.ScalePolicy;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
@@ -39,9 +40,8 @@ final class ServiceWhy implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
         JsonObject service = ServiceCommands.service(engine, arguments.operand(0));
-        List<JsonObject> tasks = engine.list(RequestPath.of("/tasks")
-                .filters(Map.of("service", List.of(service.text("ID")), "_up-to-date", List.of("true")))
-                .toString());
+        List<JsonObject> tasks = engine.list(RequestPath.of(Operation.TASK_LIST)
+                .filters(Map.of("service", List.of(service.text("ID")), "_up-to-date", List.of("true"))));
         Set<String> active = ProgressState.activeNodes(engine);
         ProgressState standing = ProgressState.of(service, tasks, active);
         long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
@@ -62,7 +62,7 @@ final class ServiceWhy implements Subcommand.Action {
                 .filter(line -> !line.contains("`panal service why "))
                 .forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
-            session.out().print(ScaleReport.of(engine.get("/panal/services/%s/scaling".formatted(service.text("ID")))));
+            session.out().print(ScaleReport.of(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
         }
         return 0;
     }
@@ -72,7 +72,7 @@ final class ServiceWhy implements Subcommand.Action {
     /// @param said the tasks' reasons, which are not repeated
     private static List<String> volumes(EngineClient engine, String service, String said) throws IOException {
         try {
-            return engine.list("/panal/volumes").stream()
+            return engine.list(Operation.VOLUME_LIST).stream()
                     .filter(volume -> volume.texts("PinnedServices").contains(service))
                     .map(volume -> line(volume, said))
                     .toList();

@@ -4,6 +4,7 @@ import io.panal.cli.command.Session;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -13,7 +14,7 @@ final class Updates {
 
     /// The request that updates a service, with the version that was read.
     static RequestPath of(JsonObject service) {
-        return RequestPath.of("/services/", service.text("ID"), "/update")
+        return RequestPath.of(Operation.SERVICE_UPDATE, service.text("ID"))
                 .with("version", service.number("Version.Index"));
     }
 
@@ -21,7 +22,7 @@ final class Updates {
     static List<String> send(Session session, RequestPath query, JsonObject service, String headers)
             throws CommandFailure, IOException {
         return session.engine()
-                .post(query.toString(), service.tree("Spec").map(), headers)
+                .post(query, service.tree("Spec").map(), headers)
                 .texts("Warnings");
     }
 

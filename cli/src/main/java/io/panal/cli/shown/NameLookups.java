@@ -4,6 +4,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class NameLookups {
         }
         String name = known.get("node " + id);
         if (name == null) {
-            JsonObject node = ask(RequestPath.of("/nodes/", id));
+            JsonObject node = ask(RequestPath.of(Operation.NODE_INSPECT, id));
             name = node.text("Spec.Name");
             name = name.isEmpty() ? node.text("Description.Hostname") : name;
             name = name.isEmpty() ? id : name;
@@ -41,7 +42,7 @@ public final class NameLookups {
         }
         String name = known.get("service " + id);
         if (name == null) {
-            name = ask(RequestPath.of("/services/", id).with("insertDefaults", false))
+            name = ask(RequestPath.of(Operation.SERVICE_INSPECT, id).with("insertDefaults", false))
                     .text("Spec.Name");
             name = name.isEmpty() ? id : name;
             known.put("service " + id, name);
@@ -51,7 +52,7 @@ public final class NameLookups {
 
     private JsonObject ask(RequestPath query) throws IOException {
         try {
-            return engine.get(query.toString());
+            return engine.get(query);
         } catch (RefusedException gone) {
             if (gone.status() >= 500) {
                 throw gone;

@@ -10,6 +10,7 @@ import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.ImageBuild;
+import io.panal.core.access.Operation;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +66,7 @@ final class StackImages {
     }
 
     private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
-        RequestPath query = RequestPath.of("/v" + session.engine().version() + "/build");
+        RequestPath query = RequestPath.of(Operation.BUILD);
         query.with("q", quiet).with("forcerm", true).with("likebuildkit", true);
         String headers = "Content-Type: application/x-tar\r\n" + RegistryLogin.headerOfAll(session.configuration());
         Path archive = Files.createTempFile("panal-build-", ".tar");
@@ -110,9 +111,8 @@ final class StackImages {
 
     /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
     private static Registry inspected(EngineClient engine, String name) throws IOException {
-        JsonObject image = engine.get(RequestPath.of("/images/", name, "/json")
-                .with("manifests", true)
-                .toString());
+        JsonObject image = engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name)
+                .with("manifests", true));
         String digest = image.text("Descriptor.digest");
         if (digest.isEmpty()) {
             throw new IOException("the daemon does not tell its digest: use Panal's, with API 1.48 or later");

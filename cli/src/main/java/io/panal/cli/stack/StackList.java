@@ -9,6 +9,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,8 +41,8 @@ final class StackList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, Integer> services = new TreeMap<>(Text.NATURAL);
-        RequestPath query = RequestPath.of("/services").filter("label", StackCommands.LABEL);
-        for (JsonObject service : session.engine().list(query.toString())) {
+        RequestPath query = RequestPath.of(Operation.SERVICE_LIST).filter("label", StackCommands.LABEL);
+        for (JsonObject service : session.engine().list(query)) {
             String stack = service.strings("Spec.Labels").get(StackCommands.LABEL);
             if (stack != null) {
                 services.merge(stack, 1, Integer::sum);

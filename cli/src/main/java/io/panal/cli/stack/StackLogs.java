@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
+import io.panal.core.access.Operation;
 import io.panal.kernel.system.Workers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,8 +42,7 @@ final class StackLogs implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> services = session.engine()
-                .list(StackPaths.labelled("/services", arguments.operand(0), Map.of())
-                        .toString());
+                .list(StackPaths.labelled(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + arguments.operand(0));
         }
@@ -56,10 +56,10 @@ final class StackLogs implements Subcommand.Action {
                 continue;
             }
             replicas = Math.max(replicas, service.number("Spec.Mode.Replicated.Replicas"));
-            RequestPath query = ServiceLogs.query(RequestPath.of("/services/", service.text("ID"), "/logs"), arguments)
+            RequestPath query = ServiceLogs.query(RequestPath.of(Operation.SERVICE_LOGS, service.text("ID")), arguments)
                     .with("details", 1)
                     .with("timestamps", 1);
-            streams.add(session.engine().stream(query.toString()));
+            streams.add(session.engine().stream(query));
         }
         var lines = new LogPrefixes(session, arguments, Long.toString(replicas).length());
         var printer = new Printer(session, arguments, lines);

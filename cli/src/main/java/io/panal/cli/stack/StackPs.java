@@ -8,6 +8,7 @@ import io.panal.cli.shown.TaskRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -34,7 +35,7 @@ final class StackPs implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> tasks = session.engine()
-                .list(StackPaths.labelled("/tasks", stack, arguments.filters()).toString());
+                .list(StackPaths.labelled(Operation.TASK_LIST, stack, arguments.filters()));
         if (tasks.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }

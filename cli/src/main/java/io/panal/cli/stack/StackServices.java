@@ -8,6 +8,7 @@ import io.panal.cli.shown.ServiceRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.StackPaths;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -32,9 +33,8 @@ final class StackServices implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> services = session.engine()
-                .list(StackPaths.labelled("/services", stack, arguments.filters())
-                        .with("status", true)
-                        .toString());
+                .list(StackPaths.labelled(Operation.SERVICE_LIST, stack, arguments.filters())
+                        .with("status", true));
         if (services.isEmpty()) {
             session.err().println("Nothing found in stack: " + stack);
             return 0;

@@ -5,9 +5,10 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.compose.stack.ClientHost;
-import io.panal.core.codec.PackedFiles;
+import io.panal.core.access.Operation;
 import io.panal.core.codec.PackedFiles.Entry;
 import io.panal.core.codec.PackedFiles.Kind;
+import io.panal.core.codec.PackedFiles;
 import io.panal.core.model.Node;
 import io.panal.core.text.Sizes;
 import io.panal.kernel.disk.PathIdentity;
@@ -126,8 +127,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
 
     private static boolean isShared(EngineClient engine, String path) throws IOException {
         try {
-            String identity = engine.get(
-                            RequestPath.of("/panal/path").with("path", path).toString())
+            String identity = engine.get(RequestPath.of(Operation.SYSTEM_PATH).with("path", path))
                     .text("Identity");
             return System.getProperty("os.name", "").equals("Linux") && identity.equals(PathIdentity.of(Path.of(path)));
         } catch (RefusedException refused) {
@@ -139,7 +139,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     }
 
     private static Sharing nodes(EngineClient engine) throws IOException {
-        String own = engine.get("/info").text("Swarm.NodeID");
+        String own = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()
                 .filter(each -> each.id().value().equals(own))

@@ -8,6 +8,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm join-token`.
@@ -31,7 +32,7 @@ final class JoinTokenCommand implements Subcommand.Action {
             throw CommandFailure.because("unknown role " + role);
         }
         boolean quiet = arguments.isOn("quiet");
-        JsonObject swarm = session.engine().get("/swarm");
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         if (arguments.isOn("rotate")) {
             boolean manager = role.equals("manager");
             Settings.send(
@@ -41,12 +42,12 @@ final class JoinTokenCommand implements Subcommand.Action {
             if (!quiet) {
                 session.out().print("Successfully rotated " + role + " join token.\n\n");
             }
-            swarm = session.engine().get("/swarm");
+            swarm = session.engine().get(Operation.SWARM_INSPECT);
         }
         if (quiet) {
             session.out().println(swarm.text("JoinTokens." + Text.capital(role)));
         } else {
-            printCommand(session, session.engine().get("/info").text("Swarm.NodeID"), role);
+            printCommand(session, session.engine().get(Operation.SYSTEM_INFO).text("Swarm.NodeID"), role);
         }
         return 0;
     }
@@ -56,8 +57,8 @@ final class JoinTokenCommand implements Subcommand.Action {
     /// @param node the manager with the address for this command
     static void printCommand(Session session, String node, String role) throws CommandFailure, IOException {
         JsonObject manager =
-                session.engine().get(RequestPath.of("/nodes/", node).toString());
-        JsonObject swarm = session.engine().get("/swarm");
+                session.engine().get(Operation.NODE_INSPECT, node);
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         if (manager.has("ManagerStatus")) {
             session.out()
                     .print("To add a " + role

@@ -6,6 +6,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -115,12 +116,12 @@ final class Settings {
 
     /// Sends a changed spec with the version that was read.
     static void send(EngineClient engine, JsonObject swarm, Rotation rotation) throws IOException {
-        RequestPath query = RequestPath.of("/swarm/update")
+        RequestPath query = RequestPath.of(Operation.SWARM_UPDATE)
                 .with("version", swarm.number("Version.Index"))
                 .with("rotateWorkerToken", rotation == Rotation.WORKER_TOKEN)
                 .with("rotateManagerToken", rotation == Rotation.MANAGER_TOKEN)
                 .with("rotateManagerUnlockKey", rotation == Rotation.UNLOCK_KEY);
-        engine.post(query.toString(), swarm.tree("Spec").map());
+        engine.post(query, swarm.tree("Spec").map());
     }
 
     /// An address to listen on, with its port.

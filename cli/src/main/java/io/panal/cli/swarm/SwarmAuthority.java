@@ -10,6 +10,7 @@ import io.panal.client.progress.Display;
 import io.panal.client.progress.Watch;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,7 +38,7 @@ final class SwarmAuthority implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        JsonObject swarm = session.engine().get("/swarm");
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         if (!arguments.isOn("rotate")) {
             for (String option : List.of("ca-cert", "ca-key", "cert-expiry", "external-ca")) {
                 if (arguments.has(option)) {
@@ -55,7 +56,7 @@ final class SwarmAuthority implements Subcommand.Action {
         }
         watch(session, arguments.isOn("quiet"));
         if (!arguments.isOn("quiet")) {
-            show(session, session.engine().get("/swarm"));
+            show(session, session.engine().get(Operation.SWARM_INSPECT));
         }
         return 0;
     }
@@ -101,11 +102,11 @@ final class SwarmAuthority implements Subcommand.Action {
         Watch.until(
                 session,
                 () -> {
-                    JsonObject swarm = engine.get("/swarm");
+                    JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
                     if (done[0]) {
                         return true;
                     }
-                    done[0] = look(display, swarm, engine.list("/nodes"));
+                    done[0] = look(display, swarm, engine.list(Operation.NODE_LIST));
                     return false;
                 },
                 () -> display.message("", "Operation continuing in background."));

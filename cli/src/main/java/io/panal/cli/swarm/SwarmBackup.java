@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,7 +38,7 @@ final class SwarmBackup implements Subcommand.Action {
                 request.put(flag, arguments.text(flag));
             }
         }
-        JsonObject saved = session.engine().post("/panal/swarm/backup", request.map());
+        JsonObject saved = session.engine().post(Operation.SWARM_BACKUP, request.map());
         session.out().println("The swarm's state is saved as snapshot %.8s.".formatted(saved.text("Snapshot")));
         if (!saved.text("Notice").isEmpty()) {
             session.err().println("Warning: " + saved.text("Notice"));

@@ -8,6 +8,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.manager.allocator.Subnet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ final class SwarmInit implements Subcommand.Action {
                 .println("To add a manager to this swarm, run 'panal swarm join-token manager' "
                         + "and follow the instructions.");
         if (arguments.isOn("autolock")) {
-            UnlockKey.print(session, session.engine().get("/swarm/unlockkey").text("UnlockKey"));
+            UnlockKey.print(session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
         }
         return 0;
     }
@@ -89,7 +90,7 @@ final class SwarmInit implements Subcommand.Action {
 
     private static String initialize(Session session, JsonObject request) throws CommandFailure, IOException {
         try {
-            return session.engine().postText("/swarm/init", request.map());
+            return session.engine().postText(Operation.SWARM_INIT, request.map());
         } catch (RefusedException refused) {
             if (refused.kind() == RefusedException.Kind.NO_ADDRESS) {
                 throw CommandFailure.because(refused.getMessage() + " - specify one with --advertise-addr");

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 
@@ -33,7 +34,7 @@ final class SwarmInvite implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         if (arguments.isOn("revoke")) {
-            session.engine().delete("/panal/invitations");
+            session.engine().delete(Operation.INVITATIONS_REMOVE);
             session.err().println("All invitations of this manager have ended.");
             return 0;
         }
@@ -42,7 +43,7 @@ final class SwarmInvite implements Subcommand.Action {
         boolean isManager = arguments.isOn("manager");
         JsonObject invitation = session.engine()
                 .post(
-                        "/panal/invitations",
+                        Operation.INVITATIONS,
                         JsonObject.empty()
                                 .put("Manager", isManager)
                                 .put("Seconds", validity / SECOND)

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -40,8 +41,8 @@ final class SwarmJoin implements Subcommand.Action {
                 .put("RemoteAddrs", List.of(arguments.operand(0)))
                 .put("JoinToken", token(arguments, session))
                 .put("Availability", Settings.availability(arguments));
-        session.engine().post("/swarm/join", request.map());
-        boolean manager = session.engine().get("/info").isTrue("Swarm.ControlAvailable");
+        session.engine().post(Operation.SWARM_JOIN, request.map());
+        boolean manager = session.engine().get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
         session.out().println("This node joined a swarm as a " + (manager ? "manager." : "worker."));
         return 0;
     }

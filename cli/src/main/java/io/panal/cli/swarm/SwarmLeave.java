@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm leave`.
@@ -25,11 +26,11 @@ final class SwarmLeave implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        RequestPath query = RequestPath.of("/swarm/leave");
+        RequestPath query = RequestPath.of(Operation.SWARM_LEAVE);
         if (arguments.isOn("force")) {
             query.with("force", 1);
         }
-        session.engine().post(query.toString(), null);
+        session.engine().post(query, null);
         session.out().println("Node left the swarm.");
         return 0;
     }

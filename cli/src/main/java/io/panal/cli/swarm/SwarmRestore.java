@@ -8,6 +8,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.SnapshotRows;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm restore`. The repository's settings come from a file, because the secret was lost with the swarm.
@@ -41,17 +42,17 @@ final class SwarmRestore implements Subcommand.Action {
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("Force", arguments.isOn("force"));
         if (arguments.isOn("list")) {
-            session.out().print(SnapshotRows.table(session.engine().post("/panal/swarm/snapshots", request.map())));
+            session.out().print(SnapshotRows.table(session.engine().post(Operation.SWARM_SNAPSHOTS, request.map())));
             return 0;
         }
-        JsonObject restored = session.engine().post("/panal/swarm/restore", request.map());
+        JsonObject restored = session.engine().post(Operation.SWARM_RESTORE, request.map());
         session.out().print("""
                 Swarm restored from snapshot %s of %s: current node (%s) is its only manager.
 
                 Nodes return by themselves if this one has the address of a former manager. If they are lost,
                 join new ones ('panal swarm join-token worker'), and then run 'panal swarm recover'.
                 """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
-        UnlockKey.print(session, session.engine().get("/swarm/unlockkey").text("UnlockKey"));
+        UnlockKey.print(session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
         return 0;
     }
 }

@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm unlock`.
@@ -22,7 +23,7 @@ final class SwarmUnlock implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String state = session.engine().get("/info").text("Swarm.LocalNodeState");
+        String state = session.engine().get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState");
         switch (state) {
             case "inactive" -> throw CommandFailure.because("Error: This node is not part of a swarm");
             case "locked" -> {}
@@ -30,7 +31,7 @@ final class SwarmUnlock implements Subcommand.Action {
         }
         String key = StandardStreams.secret(session.in(), session.err(), "Enter unlock key: ");
         session.engine()
-                .post("/swarm/unlock", JsonObject.empty().put("UnlockKey", key).map());
+                .post(Operation.SWARM_UNLOCK, JsonObject.empty().put("UnlockKey", key).map());
         return 0;
     }
 }

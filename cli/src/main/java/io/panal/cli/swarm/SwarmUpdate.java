@@ -9,6 +9,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm update`.
@@ -39,7 +40,7 @@ final class SwarmUpdate implements Subcommand.Action {
             session.out().print(Help.of(USAGE, StandardStreams.width() - 1));
             return 0;
         }
-        JsonObject swarm = session.engine().get("/swarm");
+        JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         boolean wasLocked = swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers");
         Settings.apply(arguments, swarm.tree("Spec"));
         if (arguments.has("allow")) {
@@ -48,7 +49,7 @@ final class SwarmUpdate implements Subcommand.Action {
         Settings.send(session.engine(), swarm, Settings.Rotation.NOTHING);
         session.out().println("Swarm updated.");
         if (!wasLocked && swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers")) {
-            UnlockKey.print(session, session.engine().get("/swarm/unlockkey").text("UnlockKey"));
+            UnlockKey.print(session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
         }
         return 0;
     }

@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 
 /// `swarm unlock-key`.
@@ -26,7 +27,7 @@ final class UnlockKey implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
         if (arguments.isOn("rotate")) {
-            JsonObject swarm = session.engine().get("/swarm");
+            JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
             if (!swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers")) {
                 throw CommandFailure.because("cannot rotate because autolock is not turned on");
             }
@@ -49,7 +50,7 @@ final class UnlockKey implements Subcommand.Action {
 
     private static String fetch(Session session) throws CommandFailure, IOException {
         try {
-            return session.engine().get("/swarm/unlockkey").text("UnlockKey");
+            return session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey");
         } catch (IOException refused) {
             throw CommandFailure.because("could not fetch unlock key: " + refused.getMessage());
         }

@@ -8,6 +8,7 @@ import io.panal.cli.template.FormatTemplates;
 import io.panal.client.engine.UnreachableException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -32,7 +33,7 @@ public final class InfoCommand implements Subcommand.Action {
         JsonObject info = JsonObject.empty();
         String unreachable = "";
         try {
-            info = session.engine().get("/info");
+            info = session.engine().get(Operation.SYSTEM_INFO);
         } catch (UnreachableException noDaemon) {
             unreachable = String.valueOf(noDaemon.getMessage());
         }

@@ -3,6 +3,8 @@ package io.panal.cli.system;
 import io.panal.cli.command.Session;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,15 +13,15 @@ final class Operands {
     /// @param word the argument's name in the usage line
     /// @param path of the list in the Engine API
     /// @param name the field with an object's name
-    private record Kind(String word, String path, String name) {}
+    private record Kind(String word, String name) {}
 
     private static final String STACK_LABEL = "com.docker.stack.namespace";
     private static final List<Kind> KINDS = List.of(
-            new Kind("SERVICE", "/services", "Spec.Name"),
-            new Kind("NODE", "/nodes", "Description.Hostname"),
-            new Kind("SECRET", "/secrets", "Spec.Name"),
-            new Kind("CONFIG", "/configs", "Spec.Name"),
-            new Kind("NETWORK", "/networks", "Name"));
+            new Kind("SERVICE", "Spec.Name"),
+            new Kind("NODE", "Description.Hostname"),
+            new Kind("SECRET", "Spec.Name"),
+            new Kind("CONFIG", "Spec.Name"),
+            new Kind("NETWORK", "Name"));
 
     private Operands() {}
 
@@ -43,7 +45,7 @@ final class Operands {
     /// A stack is what services say they belong to.
     private static List<String> stacks(Session session) {
         try {
-            return session.engine().list("/services").stream()
+            return session.engine().list(Operation.SERVICE_LIST).stream()
                     .map(service -> service.strings("Spec.Labels").getOrDefault(STACK_LABEL, ""))
                     .filter(stack -> !stack.isEmpty())
                     .distinct()
@@ -56,7 +58,7 @@ final class Operands {
 
     private static List<String> names(Kind kind, Session session) {
         try {
-            return session.engine().list(kind.path()).stream()
+            return session.engine().list(Verb.LIST.of(kind.word())).stream()
                     .map((JsonObject object) -> object.text(kind.name()))
                     .toList();
         } catch (IOException | CommandFailure unanswered) {

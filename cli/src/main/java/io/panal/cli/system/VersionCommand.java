@@ -10,6 +10,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.UnreachableException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -42,7 +43,7 @@ public final class VersionCommand implements Subcommand.Action {
         JsonObject facts = JsonObject.empty();
         String unreachable = "";
         try {
-            JsonObject server = session.engine().get("/version");
+            JsonObject server = session.engine().get(Operation.SYSTEM_VERSION);
             facts.put("Client", ClientFacts.of(session.engine().version(), session))
                     .put("Server", server);
         } catch (UnreachableException noDaemon) {

@@ -10,6 +10,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.util.List;
@@ -49,11 +50,11 @@ public final class AuditCommand {
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, List<String>> filters = new TreeMap<>(arguments.filters());
         FILTERS.stream().filter(arguments::has).forEach(name -> filters.put(name, arguments.all(name)));
-        RequestPath path = RequestPath.of("/panal/audit").filters(filters).with("tail", arguments.text("tail", "100"));
+        RequestPath path = RequestPath.of(Operation.AUDIT).filters(filters).with("tail", arguments.text("tail", "100"));
         for (String bound : List.of("since", "until")) {
             path = arguments.has(bound) ? path.with(bound, Timestamps.seconds(arguments.text(bound))) : path;
         }
-        JsonObject answer = session.engine().get(path.toString());
+        JsonObject answer = session.engine().get(path);
         if (arguments.isOn("json")) {
             answer.trees("Lines").forEach(line -> session.out().println(Json.compact(line.map())));
         } else {

@@ -10,6 +10,7 @@ import io.panal.client.engine.DockerContexts;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
 import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.crypto.Pem;
@@ -80,7 +81,7 @@ public final class UserCommands {
                         CommandUsage.TABLE_FORMAT,
                         CommandUsage.Arity.NONE),
                 (arguments, session) ->
-                        print(List.of(session.engine().get("/panal/whoami")), arguments.text("format"), session));
+                        print(List.of(session.engine().get(Operation.SYSTEM_WHOAMI)), arguments.text("format"), session));
     }
 
     private static String options(boolean isUpdate) {
@@ -131,7 +132,7 @@ public final class UserCommands {
                                         CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
                                         CommandUsage.Arity.NONE),
                                 (arguments, session) -> print(
-                                        session.engine().list("/panal/users"),
+                                        session.engine().list(Operation.USER_LIST),
                                         arguments.isOn("quiet") ? "{{.Name}}" : arguments.text("format"),
                                         session));
                     case "rm", "remove" ->
@@ -144,8 +145,7 @@ public final class UserCommands {
                                         CommandUsage.Arity.SOME),
                                 (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
                                     session.engine()
-                                            .delete(RequestPath.of("/panal/users/", each)
-                                                    .toString());
+                                            .delete(Operation.USER_REMOVE, each);
                                     session.out().println(each);
                                 }));
                     default -> null;
@@ -158,16 +158,16 @@ public final class UserCommands {
         }
         JsonObject user = JsonObject.empty();
         grant(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
-        storeWithNewKey(arguments, session, user, RequestPath.of("/panal/users/", arguments.operand(0), "/create"));
+        storeWithNewKey(arguments, session, user, RequestPath.of(Operation.USER_CREATE, arguments.operand(0)));
         return 0;
     }
 
     private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         JsonObject user =
-                session.engine().get(RequestPath.of("/panal/users/", name).toString());
+                session.engine().get(Operation.USER_INSPECT, name);
         RequestPath path =
-                RequestPath.of("/panal/users/", name, "/update").with("version", user.number("Version.Index"));
+                RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
             List<String> kept = new ArrayList<>(right.in(user.tree("Rights")).texts(right.member()));
@@ -190,7 +190,7 @@ public final class UserCommands {
         if (arguments.has("expires")) {
             user.tree("Key").put("ExpiresAt", expiry(arguments, session).toString());
         }
-        session.engine().post(path.toString(), user.map());
+        session.engine().post(path, user.map());
         session.out().println(name);
         return 0;
     }
@@ -255,13 +255,11 @@ public final class UserCommands {
                         Certificates.fingerprint(Pem.certificates(files.getOrDefault("cert.pem", ""))
                                 .getFirst()));
         JsonObject port = session.engine()
-                .post(
-                        RequestPath.of("/panal/users/open")
-                                .with("host", arguments.text("address"))
-                                .toString(),
+                .post(RequestPath.of(Operation.USER_OPEN)
+                                .with("host", arguments.text("address")),
                         null);
         files.put("ca.pem", port.text("Certificate"));
-        session.engine().post(path.toString(), user.map());
+        session.engine().post(path, user.map());
         session.out().write(DockerContexts.archive(name, port.text("Host"), files));
         if (session.out().checkError()) {
             throw CommandFailure.because(
@@ -273,7 +271,7 @@ public final class UserCommands {
                         name,
                         port.text("Host"),
                         end,
-                        path.toString().contains("/update?") ? "docker context rm -f %s; ".formatted(name) : "");
+                        path.operation() == Operation.USER_UPDATE ? "docker context rm -f %s; ".formatted(name) : "");
     }
 
     private static int print(List<JsonObject> users, String format, Session session) throws CommandFailure {

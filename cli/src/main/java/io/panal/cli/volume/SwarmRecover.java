@@ -10,6 +10,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.volume.VolumeSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public final class SwarmRecover {
     }
 
     private int run() throws CommandFailure, IOException {
-        Map<Boolean, List<JsonObject>> byReadiness = engine.list("/nodes").stream()
+        Map<Boolean, List<JsonObject>> byReadiness = engine.list(Operation.NODE_LIST).stream()
                 .collect(Collectors.partitioningBy(
                         node -> node.text("Status.State").equals("ready")));
         List<JsonObject> lost = byReadiness.getOrDefault(false, List.of());
@@ -73,7 +74,7 @@ public final class SwarmRecover {
         List<String> failures = new ArrayList<>();
         Set<String> transfers = new HashSet<>();
         // A volume without a repository of its own comes back beside one that has one.
-        for (JsonObject volume : engine.list("/panal/volumes").stream()
+        for (JsonObject volume : engine.list(Operation.VOLUME_LIST).stream()
                 .filter(SwarmRecover::isLost)
                 .sorted(Comparator.comparing(own -> !own.strings("Labels").containsKey(VolumeSettings.REPOSITORY)))
                 .toList()) {
@@ -118,19 +119,16 @@ public final class SwarmRecover {
         if (node.text("Spec.Role").equals("manager")) {
             update(node, spec -> spec.put("Role", "worker"));
         }
-        engine.delete(
-                RequestPath.of("/nodes/", node.text("ID")).with("force", true).toString());
+        engine.delete(RequestPath.of(Operation.NODE_REMOVE, node.text("ID")).with("force", true));
         session.out().println("Removed the lost node %s (%s).".formatted(name, node.text("ID")));
     }
 
     private void update(JsonObject known, Consumer<JsonObject> change) throws IOException {
-        JsonObject node = engine.get(RequestPath.of("/nodes/", known.text("ID")).toString());
+        JsonObject node = engine.get(Operation.NODE_INSPECT, known.text("ID"));
         JsonObject spec = node.tree("Spec").copy();
         change.accept(spec);
-        engine.post(
-                RequestPath.of("/nodes/", node.text("ID"), "/update")
-                        .with("version", node.number("Version.Index"))
-                        .toString(),
+        engine.post(RequestPath.of(Operation.NODE_UPDATE, node.text("ID"))
+                        .with("version", node.number("Version.Index")),
                 spec.map());
     }
 
@@ -161,7 +159,7 @@ public final class SwarmRecover {
     private String begin(String name, String node) throws CommandFailure, IOException {
         return VolumeRestore.begin(
                 name,
-                RequestPath.of(VolumeCommands.PATH, name, "/restore")
+                RequestPath.of(Operation.VOLUME_RESTORE, name)
                         .with("snapshot", arguments.isOn("latest") ? "latest" : "")
                         .with("repository", arguments.text("from"))
                         .with("node", node),

@@ -6,6 +6,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Display;
 import io.panal.client.progress.Watch;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class TransferWatch {
     }
 
     private boolean look(EngineClient engine) throws CommandFailure, IOException {
-        List<JsonObject> own = engine.list("/panal/volumes").stream()
+        List<JsonObject> own = engine.list(Operation.VOLUME_LIST).stream()
                 .filter(volume ->
                         ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID")))
                 .toList();

@@ -6,6 +6,7 @@ import io.panal.cli.table.Columns;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.util.Set;
 
@@ -22,8 +23,7 @@ final class VolumeAdopt {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             JsonObject found = session.engine()
-                    .get(RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/copies")
-                            .toString());
+                    .get(Operation.VOLUME_COPIES, arguments.operand(0));
             var table = new StringBuilder("NODE\tCOPY\tKIND\tLAST WRITTEN\tSIZE\n");
             for (JsonObject copy : found.trees("Copies")) {
                 table.append(String.join(
@@ -58,14 +58,14 @@ final class VolumeAdopt {
                 new CommandUsage.Arity(2, 3, false));
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             String name = arguments.operand(0);
-            RequestPath path = RequestPath.of(VolumeCommands.PATH, name, "/adopt")
+            RequestPath path = RequestPath.of(Operation.VOLUME_ADOPT, name)
                     .with("node", arguments.operand(1))
                     .with("copy", arguments.operands().size() > 2 ? arguments.operand(2) : "")
                     .with("only", arguments.isOn("only"));
             new TransferWatch(
                             session,
                             name,
-                            Set.of(session.engine().post(path.toString(), null).text("ID")),
+                            Set.of(session.engine().post(path, null).text("ID")),
                             "restore",
                             arguments.isOn("quiet"))
                     .await();

@@ -9,6 +9,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Display;
 import io.panal.client.progress.Watch;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class VolumeBackup {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             new VolumeBackup(arguments, session, "Check")
-                    .run(RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/verify")
+                    .run(RequestPath.of(Operation.VOLUME_VERIFY, arguments.operand(0))
                             .with("repository", arguments.text("from"))
                             .with("command", arguments.text("command")));
             return 0;
@@ -81,7 +82,7 @@ final class VolumeBackup {
     }
 
     private void run(RequestPath request) throws CommandFailure, IOException {
-        String id = session.engine().post(request.toString(), null).text("ID");
+        String id = session.engine().post(request, null).text("ID");
         Watch.until(
                 session,
                 () -> hasEnded(id),
@@ -94,7 +95,7 @@ final class VolumeBackup {
 
     private int backUp(String secret) throws CommandFailure, IOException {
         boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
-        run(RequestPath.of(VolumeCommands.PATH, name, "/backup").with("repository", secret));
+        run(RequestPath.of(Operation.VOLUME_BACKUP, name).with("repository", secret));
         if (isFirst) {
             session.err()
                     .println(

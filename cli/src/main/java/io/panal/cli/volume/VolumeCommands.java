@@ -6,13 +6,13 @@ import io.panal.cli.shown.Inspection;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /// The commands behind `volume`.
 public final class VolumeCommands {
-    static final String PATH = "/panal/volumes/";
 
     private static final List<String> NAMES = List.of(
             "adopt",
@@ -82,13 +82,13 @@ public final class VolumeCommands {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.engine()
-                    .post(RequestPath.of(PATH, arguments.operand(0), "/cancel").toString(), null);
+                    .post(RequestPath.of(Operation.VOLUME_CANCEL, arguments.operand(0)), null);
             session.out().println("Cancelled. Volume %s stays as it was.".formatted(arguments.operand(0)));
             return 0;
         });
     }
 
     static JsonObject volume(EngineClient engine, String name) throws IOException {
-        return engine.get(RequestPath.of(PATH, name).toString());
+        return engine.get(Operation.VOLUME_INSPECT, name);
     }
 }

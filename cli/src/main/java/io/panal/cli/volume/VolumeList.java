@@ -8,6 +8,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Instant;
@@ -57,7 +58,7 @@ final class VolumeList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject volume : session.engine().list("/panal/volumes")) {
+        for (JsonObject volume : session.engine().list(Operation.VOLUME_LIST)) {
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("Name", volume.text("Name"));
             row.put("Node", volume.text("Hostname"));

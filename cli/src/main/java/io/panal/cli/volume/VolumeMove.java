@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Set;
 
@@ -28,11 +29,9 @@ final class VolumeMove implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         String id = session.engine()
-                .post(
-                        RequestPath.of(VolumeCommands.PATH, name, "/move")
+                .post(RequestPath.of(Operation.VOLUME_MOVE, name)
                                 .with("node", arguments.operand(1))
-                                .with("force", arguments.isOn("force"))
-                                .toString(),
+                                .with("force", arguments.isOn("force")),
                         null)
                 .text("ID");
         if (arguments.isOn("detach")) {

@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Watch;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,12 +38,12 @@ final class VolumeRemove {
 
     private static void remove(String name, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        engine.delete(RequestPath.of(VolumeCommands.PATH, name).toString());
+        engine.delete(Operation.VOLUME_REMOVE, name);
         Duration begin = session.elapsed();
         Watch.until(
                 session,
                 () -> {
-                    Optional<JsonObject> left = engine.list("/panal/volumes").stream()
+                    Optional<JsonObject> left = engine.list(Operation.VOLUME_LIST).stream()
                             .filter(volume -> volume.text("Name").equals(name)
                                     && !volume.text("NodeID").isEmpty())
                             .findFirst();
@@ -87,10 +88,8 @@ final class VolumeRemove {
             throw CommandFailure.because("volume %s stays as it was".formatted(name));
         }
         session.engine()
-                .post(
-                        RequestPath.of(VolumeCommands.PATH, name, "/forget")
-                                .with("version", volume.number("Epoch"))
-                                .toString(),
+                .post(RequestPath.of(Operation.VOLUME_FORGET, name)
+                                .with("version", volume.number("Epoch")),
                         null);
         session.out()
                 .println(

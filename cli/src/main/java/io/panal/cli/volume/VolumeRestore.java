@@ -9,6 +9,7 @@ import io.panal.cli.shown.SnapshotRows;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.volume.Repositories;
 import java.io.IOException;
 import java.util.List;
@@ -37,7 +38,7 @@ final class VolumeRestore {
 
     private static int restore(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.text("as", arguments.operand(0));
-        RequestPath path = RequestPath.of(VolumeCommands.PATH, name, "/restore")
+        RequestPath path = RequestPath.of(Operation.VOLUME_RESTORE, name)
                 .with("source", arguments.operand(0))
                 .with("snapshot", arguments.operands().size() > 1 ? arguments.operand(1) : "")
                 .with("only", arguments.isOn("only"))
@@ -52,7 +53,7 @@ final class VolumeRestore {
     ///
     /// @return the transfer's id
     static String begin(String name, RequestPath path, Session session) throws CommandFailure, IOException {
-        JsonObject begun = session.engine().post(path.toString(), null);
+        JsonObject begun = session.engine().post(path, null);
         List<String> others = begun.texts("Companions");
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
@@ -102,11 +103,10 @@ final class VolumeRestore {
         });
     }
 
-    private static String snapshotsPath(Arguments arguments) {
-        return RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/snapshots")
+    private static RequestPath snapshotsPath(Arguments arguments) {
+        return RequestPath.of(Operation.VOLUME_SNAPSHOTS, arguments.operand(0))
                 .with("repository", arguments.text("from"))
-                .with("node", arguments.text("node"))
-                .toString();
+                .with("node", arguments.text("node"));
     }
 
     static Subcommand snapshots() {

@@ -5,6 +5,8 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,12 +28,11 @@ record CurrentStack(
 
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
         List<ParallelRequests.Work<List<JsonObject>>> works = new ArrayList<>();
-        works.add(engine -> engine.list(labelled("/services", target.stack())
-                .with("insertDefaults", false)
-                .toString()));
+        works.add(engine -> engine.list(labelled(Operation.SERVICE_LIST, target.stack())
+                .with("insertDefaults", false)));
         for (ObjectKind kind : ObjectKind.values()) {
             works.add(
-                    engine -> engine.list(labelled(kind.path(), target.stack()).toString()));
+                    engine -> engine.list(labelled(Verb.LIST.of(kind.word()), target.stack())));
         }
         List<TargetStack.Outside> others = new ArrayList<>(target.outside());
         for (String network : ofEachNode(target)) {
@@ -79,8 +80,8 @@ record CurrentStack(
         return names;
     }
 
-    static RequestPath labelled(String path, String stack) {
-        return RequestPath.of(path).filter("label", LABEL + "=" + stack);
+    static RequestPath labelled(Operation list, String stack) {
+        return RequestPath.of(list).filter("label", LABEL + "=" + stack);
     }
 
     /// Networks that services use although the file does not define them: `host` and `bridge`.
@@ -103,9 +104,9 @@ record CurrentStack(
 
     /// @return an empty list if it does not exist
     static List<JsonObject> find(EngineClient engine, ObjectKind kind, String name) throws IOException {
-        RequestPath query = RequestPath.of(kind.path() + "/", name);
+        RequestPath query = RequestPath.of(Verb.INSPECT.of(kind.word()), name);
         try {
-            return List.of(engine.get((kind == ObjectKind.NETWORK ? query.with("scope", "swarm") : query).toString()));
+            return List.of(engine.get(kind == ObjectKind.NETWORK ? query.with("scope", "swarm") : query));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return List.of();

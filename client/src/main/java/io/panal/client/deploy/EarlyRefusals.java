@@ -6,6 +6,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.tree.Problem;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions;
@@ -81,7 +82,7 @@ final class EarlyRefusals {
         if (needed.isEmpty()) {
             return List.of();
         }
-        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get("/swarm");
+        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get(Operation.SWARM_INSPECT);
         Set<String> allowed = ClusterSpec.allowed(
                 requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
         Set<String> all = new TreeSet<>(allowed);
@@ -105,7 +106,7 @@ final class EarlyRefusals {
     static List<String> denials(ParallelRequests requests, Changes changes) throws IOException {
         ParallelRequests.Work<Boolean> isUser = engine -> {
             try {
-                return engine.get("/panal/whoami").has("Key");
+                return engine.get(Operation.SYSTEM_WHOAMI).has("Key");
             } catch (RefusedException docker) {
                 return false;
             }
@@ -144,7 +145,7 @@ final class EarlyRefusals {
                             .toList());
         }
         try {
-            engine.post("/panal/services/check", spec.map());
+            engine.post(Operation.SERVICE_CHECK, spec.map());
             return "";
         } catch (RefusedException refused) {
             return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
@@ -159,7 +160,7 @@ final class EarlyRefusals {
         if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
             return List.of();
         }
-        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list("/services");
+        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list(Operation.SERVICE_LIST);
         List<String> refusals = new ArrayList<>();
         for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
             String name = other.text("Spec.Name");

@@ -7,6 +7,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -89,7 +90,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         if (!there.containsKey(name)) {
             return new FileVersion.ToMake(name, file, former);
         }
-        String hash = hash(kind == ObjectKind.SECRET ? engine.get("/swarm").text("ID") : "", file);
+        String hash = hash(kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
         String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(VERSION_OF, name);
@@ -109,11 +110,11 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
     /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
     /// version number makes sure that nothing is updated.
     private static boolean isSecretOf(EngineClient engine, JsonObject secret, JsonObject file) throws IOException {
-        RequestPath query = RequestPath.of("/secrets/", secret.text("ID"), "/update")
+        RequestPath query = RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
                 .with("version", Math.max(0, secret.number("Version.Index") - 1));
         JsonObject body = secret.tree("Spec").copy().put("Data", file.text("Data"));
         try {
-            engine.post(query.toString(), body.map());
+            engine.post(query, body.map());
             return true;
         } catch (RefusedException refused) {
             if (refused.kind() == RefusedException.Kind.CONTENT_CHANGED) {

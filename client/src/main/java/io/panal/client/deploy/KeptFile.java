@@ -6,6 +6,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -48,7 +49,7 @@ public record KeptFile(long number, String text, String variables, String create
         }
         try {
             engine.post(
-                    "/configs/create",
+                    Operation.CONFIG_CREATE,
                     Map.of(
                             "Name", start + "_compose-file_" + number,
                             "Labels", Map.of(CurrentStack.LABEL, stack, LABEL, Long.toString(number)),
@@ -60,7 +61,7 @@ public record KeptFile(long number, String text, String variables, String create
             throw refused;
         }
         for (JsonObject config : former) {
-            engine.delete(RequestPath.of("/configs/", config.text("ID")).toString());
+            engine.delete(Operation.CONFIG_REMOVE, config.text("ID"));
         }
         return true;
     }
@@ -70,7 +71,7 @@ public record KeptFile(long number, String text, String variables, String create
     }
 
     private static List<JsonObject> all(EngineClient engine, String stack) throws IOException {
-        return engine.list(CurrentStack.labelled("/configs", stack).toString()).stream()
+        return engine.list(CurrentStack.labelled(Operation.CONFIG_LIST, stack)).stream()
                 .filter(KeptFile::is)
                 .toList();
     }

@@ -24,10 +24,6 @@ public enum ObjectKind {
         return word;
     }
 
-    /// The path in the Engine API.
-    String path() {
-        return "/" + word + "s";
-    }
 
     /// The content must be smaller.
     int limitBytes() {

@@ -3,6 +3,8 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import io.panal.core.model.PortConfig;
 import java.io.IOException;
 import java.util.List;
@@ -19,14 +21,13 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
     /// @param header registry credentials
     /// @param deployment the same for all requests of one run
     record Extras(String header, String deployment, TargetStack target, String service) {
-        String on(RequestPath path) {
+        RequestPath on(RequestPath path) {
             // The comma keeps an empty list in the request.
             return (target.uses(service).isEmpty()
                             ? path
                             : path.with("deployment", deployment)
                                     .with("companions", String.join(",", target.sharers(service, true)) + ",")
-                                    .with("neighbours", String.join(",", target.sharers(service, false))))
-                    .toString();
+                                    .with("neighbours", String.join(",", target.sharers(service, false))));
         }
     }
 
@@ -60,36 +61,35 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
         String header = extras.header();
         switch (step) {
             case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject _) -> {
-                return engine.post(kind.path() + "/create", body.map());
+                return engine.post(Verb.CREATE.of(kind.word()), body.map());
             }
             case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) -> {
                 JsonObject spec = object.tree("Spec").copy().put("Labels", labels);
-                engine.post(update(kind.path() + "/", object).toString(), spec.map());
+                engine.post(update(Verb.UPDATE.of(kind.word()), object), spec.map());
             }
             case DeploymentStep.Create(JsonObject spec) -> {
                 return engine.post(
-                        extras.on(RequestPath.of("/services/create")),
+                        extras.on(RequestPath.of(Operation.SERVICE_CREATE)),
                         named(spec, ids).map(),
                         header);
             }
             case DeploymentStep.Update update -> {
-                RequestPath query = update("/services/", update.service());
+                RequestPath query = update(Operation.SERVICE_UPDATE, update.service());
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
                 return engine.post(extras.on(query), named(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
-                engine.delete(RequestPath.of("/services/", service.text("ID")).toString());
+                engine.delete(Operation.SERVICE_REMOVE, service.text("ID"));
             case DeploymentStep.RemovePart(ObjectKind kind, JsonObject object) ->
-                engine.delete(
-                        RequestPath.of(kind.path() + "/", kind.idOf(object)).toString());
+                engine.delete(Verb.REMOVE.of(kind.word()), kind.idOf(object));
         }
         return JsonObject.empty();
     }
 
-    private static RequestPath update(String path, JsonObject object) {
-        return RequestPath.of(path, object.text("ID"), "/update").with("version", object.number("Version.Index"));
+    private static RequestPath update(Operation operation, JsonObject object) {
+        return RequestPath.of(operation, object.text("ID")).with("version", object.number("Version.Index"));
     }
 
     /// The spec with the ids of its configs and secrets filled in.

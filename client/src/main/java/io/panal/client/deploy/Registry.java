@@ -4,6 +4,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ public record Registry(String digest, List<JsonObject> platforms) {
     public static Optional<Registry> ask(EngineClient engine, String image, String headers) throws IOException {
         try {
             JsonObject found =
-                    engine.get(RequestPath.of("/distribution/", image, "/json").toString(), headers);
+                    engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
             return Optional.of(new Registry(found.text("Descriptor.digest"), found.trees("Platforms")));
         } catch (RefusedException _) {
             return Optional.empty();

@@ -11,6 +11,7 @@ import io.panal.client.progress.Watch;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -186,8 +187,7 @@ public final class Rollout {
     private Seen see() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
-        for (JsonObject service : engine.list(
-                CurrentStack.labelled("/services", stack).with("status", true).toString())) {
+        for (JsonObject service : engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, stack).with("status", true))) {
             services.put(service.text("Spec.Name"), service);
             // An interrupted deployment may have begun this update.
             if (isUpdating(service)) {
@@ -196,7 +196,7 @@ public final class Rollout {
         }
         var filters = Map.of("label", List.of(CurrentStack.LABEL + "=" + stack), "_up-to-date", List.of("true"));
         for (JsonObject task :
-                engine.list(RequestPath.of("/tasks").filters(filters).toString())) {
+                engine.list(RequestPath.of(Operation.TASK_LIST).filters(filters))) {
             tasks.computeIfAbsent(task.text("ServiceID"), _ -> new ArrayList<>())
                     .add(task);
         }

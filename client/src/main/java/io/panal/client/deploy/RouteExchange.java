@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ScalePolicy;
@@ -85,13 +86,12 @@ final class RouteExchange {
     private static DeploymentStep.Update relabel(
             DeploymentStep.Update update, Map<String, String> labels, EngineClient engine) throws IOException {
         String id = update.service().text("ID");
-        RequestPath path = RequestPath.of("/services/", id, "/update");
+        RequestPath path = RequestPath.of(Operation.SERVICE_UPDATE, id);
         path.with("version", Long.toString(update.service().number("Version.Index")));
-        engine.post(
-                path.toString(),
+        engine.post(path,
                 update.service().tree("Spec").copy().put("Labels", labels).map());
         return new DeploymentStep.Update(
-                engine.get(RequestPath.of("/services/", id).toString()),
+                engine.get(Operation.SERVICE_INSPECT, id),
                 update.spec(),
                 update.former(),
                 update.wanted());

@@ -4,6 +4,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,10 +21,10 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(
                 name,
-                engine.list(CurrentStack.labelled("/services", name).toString()).stream()
+                engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, name)).stream()
                         .sorted(Comparator.comparing(service -> service.text("Spec.Name")))
                         .toList(),
-                engine.list(CurrentStack.labelled("/secrets", name).toString()),
+                engine.list(CurrentStack.labelled(Operation.SECRET_LIST, name)),
                 KeptFile.read(engine, name));
     }
 
@@ -53,7 +54,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     /// A compose project for the services as they run. What it cannot say shows as a difference.
     public JsonObject project(EngineClient engine) throws IOException {
         Map<String, JsonObject> networks = new HashMap<>();
-        for (JsonObject network : engine.list("/networks")) {
+        for (JsonObject network : engine.list(Operation.NETWORK_LIST)) {
             networks.put(network.text("Id"), network);
             networks.put(network.text("Name"), network);
         }

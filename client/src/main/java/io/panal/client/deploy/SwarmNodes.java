@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.Json;
+import io.panal.core.access.Operation;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Node;
 import java.io.IOException;
@@ -13,7 +14,7 @@ public final class SwarmNodes {
     private SwarmNodes() {}
 
     public static List<Node> list(EngineClient engine) throws IOException {
-        return engine.list("/nodes").stream()
+        return engine.list(Operation.NODE_LIST).stream()
                 .map(node -> Codec.JSON.read(Json.plain(node.map()).getBytes(StandardCharsets.UTF_8), Node.class))
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class SwarmVolumes {
     /// @return empty if the daemon pins no volumes, as Docker's
     public static Optional<List<JsonObject>> list(EngineClient engine) throws IOException {
         try {
-            return Optional.of(engine.list("/panal/volumes").stream()
+            return Optional.of(engine.list(Operation.VOLUME_LIST).stream()
                     .filter(volume -> !volume.text("NodeID").isEmpty())
                     .toList());
         } catch (RefusedException refused) {

@@ -2,6 +2,7 @@ package io.panal.client.engine;
 
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,7 @@ public final class EngineClient implements AutoCloseable {
     }
 
     private String agreed() throws IOException {
-        Response answer = connection.send("HEAD", "/_ping", "", EMPTY);
+        Response answer = connection.send("HEAD", Operation.SYSTEM_PING_HEAD.pattern(), "", EMPTY);
         answer.bytes();
         String offered = answer.header("api-version");
         return offered.isEmpty() || number(offered) > number(NEWEST) ? NEWEST : offered;
@@ -65,28 +66,44 @@ public final class EngineClient implements AutoCloseable {
         }
     }
 
+    public JsonObject get(Operation operation) throws IOException {
+return get(RequestPath.of(operation));
+}
+
+public JsonObject get(Operation operation, String object) throws IOException {
+return get(RequestPath.of(operation, object));
+}
+
     /// Reads one object.
-    public JsonObject get(String path) throws IOException {
+    public JsonObject get(RequestPath path) throws IOException {
         return JsonObject.of(json(send("GET", path, "", EMPTY)));
     }
 
     /// @param headers additional header lines, each with its line end
-    public JsonObject get(String path, String headers) throws IOException {
+    public JsonObject get(RequestPath path, String headers) throws IOException {
         return JsonObject.of(json(send("GET", path, headers, EMPTY)));
     }
 
+    public List<JsonObject> list(Operation operation) throws IOException {
+return list(RequestPath.of(operation));
+}
+
     /// Reads a list of objects.
-    public List<JsonObject> list(String path) throws IOException {
+    public List<JsonObject> list(RequestPath path) throws IOException {
         return JsonObject.list(json(send("GET", path, "", EMPTY)));
     }
 
+    public JsonObject post(Operation operation, @Nullable Object body) throws IOException {
+return post(RequestPath.of(operation), body);
+}
+
     /// Sends JSON and reads an object; an empty answer counts as an empty object.
-    public JsonObject post(String path, @Nullable Object body) throws IOException {
+    public JsonObject post(RequestPath path, @Nullable Object body) throws IOException {
         return post(path, body, "");
     }
 
     /// @param headers additional header lines, each with its line end
-    public JsonObject post(String path, @Nullable Object body, String headers) throws IOException {
+    public JsonObject post(RequestPath path, @Nullable Object body, String headers) throws IOException {
         if (body == null) {
             return JsonObject.of(json(send("POST", path, headers, EMPTY)));
         }
@@ -95,27 +112,27 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// Sends JSON and reads a text, such as a node's id.
-    public String postText(String path, Object body) throws IOException {
+    public String postText(Operation operation, Object body) throws IOException {
         byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
-        return json(send("POST", path, "Content-Type: application/json\r\n", bytes)) instanceof String text ? text : "";
+        return json(send("POST", RequestPath.of(operation), "Content-Type: application/json\r\n", bytes)) instanceof String text ? text : "";
     }
 
-    public void delete(String path) throws IOException {
+    public void delete(Operation operation) throws IOException {
+delete(RequestPath.of(operation));
+}
+
+public void delete(Operation operation, String object) throws IOException {
+delete(RequestPath.of(operation, object));
+}
+
+    public void delete(RequestPath path) throws IOException {
         send("DELETE", path, "", EMPTY).bytes();
     }
 
-    /// Deletes something, and reads the list of everything that was deleted.
-    public List<JsonObject> deleteList(String path) throws IOException {
-        return JsonObject.list(json(send("DELETE", path, "", EMPTY)));
-    }
 
-    /// Sends a request without a body and opens a streamed answer.
-    public InputStream postStream(String path, String headers) throws IOException {
-        return send("POST", path, headers, EMPTY).body();
-    }
 
     /// Opens an answer of unlimited length, on its own connection.
-    public InputStream stream(String path) throws IOException {
+    public InputStream stream(RequestPath path) throws IOException {
         EngineTransport own = dial.get();
         Response answer = checked(own.send("GET", "/v" + version() + path, "", EMPTY));
         return new FilterInputStream(answer.body()) {
@@ -131,7 +148,7 @@ public final class EngineClient implements AutoCloseable {
         return bytes.length == 0 ? null : Json.read(bytes);
     }
 
-    private Response send(String method, String path, String headers, byte[] body) throws IOException {
+    private Response send(String method, RequestPath path, String headers, byte[] body) throws IOException {
         return checked(connection.send(method, "/v" + version() + path, headers, body));
     }
 

@@ -1,6 +1,7 @@
 package io.panal.client.engine;
 
 import io.panal.client.json.Json;
+import io.panal.core.access.Operation;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -9,26 +10,26 @@ import java.util.TreeMap;
 
 /// A path with parameters, ordered by name.
 public final class RequestPath {
-    private final StringBuilder path;
+    private final Operation operation;
+    private final String object;
     private final TreeMap<String, String> parameters = new TreeMap<>();
 
-    private RequestPath(String path) {
-        this.path = new StringBuilder(path);
+    private RequestPath(Operation operation, String object) {
+        this.operation = operation;
+        this.object = object;
     }
 
-    /// A path whose parts need no escaping.
-    public static RequestPath of(String path) {
-        return new RequestPath(path);
+    public static RequestPath of(Operation operation) {
+        return of(operation, "");
     }
 
-    /// A path that ends with a name from the user.
-    public static RequestPath of(String path, String name) {
-        return of(path, name, "");
+    /// @param object a name or an id, which may come from the user
+    public static RequestPath of(Operation operation, String object) {
+        return new RequestPath(operation, object);
     }
 
-    /// A path with a name from the user in the middle, such as `/nodes/`, name, `/update`.
-    public static RequestPath of(String path, String name, String rest) {
-        return new RequestPath(path + segment(name) + rest);
+    public Operation operation() {
+        return operation;
     }
 
     /// Escapes like Go's url package: a reference such as `registry:5000/web:1` stays readable.
@@ -73,7 +74,7 @@ public final class RequestPath {
     @Override
     public String toString() {
         char separator = '?';
-        var out = new StringBuilder(path);
+        var out = new StringBuilder(operation.path(segment(object)));
         for (Map.Entry<String, String> parameter : parameters.entrySet()) {
             out.append(separator).append(parameter.getKey()).append('=');
             out.append(URLEncoder.encode(parameter.getValue(), StandardCharsets.UTF_8));

@@ -2,7 +2,9 @@ package io.panal.client.health;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,8 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     /// @return empty for Docker
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
-            JsonObject answer = engine.get("/panal/problems" + (isFresh ? "?fresh=1" : ""));
+            RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
+JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
             return Optional.of(new ProblemList(
                     answer.text("Scope").equals("swarm"), answer.text("Node.ID"), answer.trees("Problems")));
         } catch (RefusedException refused) {

@@ -5,6 +5,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,9 +50,8 @@ public final class Convergence {
     }
 
     private boolean look() throws CommandFailure, IOException {
-        JsonObject found = engine.get(RequestPath.of("/services/", service)
-                .with("insertDefaults", false)
-                .toString());
+        JsonObject found = engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service)
+                .with("insertDefaults", false));
         long period = found.number("Spec.UpdateConfig.Monitor");
         monitor = period == 0 ? monitor : Duration.ofNanos(period);
         ServiceProgress current = progress;
@@ -68,9 +68,8 @@ public final class Convergence {
             }
             return true;
         }
-        List<JsonObject> tasks = engine.list(RequestPath.of("/tasks")
-                .filters(Map.of("service", List.of(found.text("ID")), "_up-to-date", List.of("true")))
-                .toString());
+        List<JsonObject> tasks = engine.list(RequestPath.of(Operation.TASK_LIST)
+                .filters(Map.of("service", List.of(found.text("ID")), "_up-to-date", List.of("true"))));
         converged = current.update(found, tasks, ProgressState.activeNodes(engine), rollback);
         return converged ? settle(found) : unsettle();
     }

@@ -2,6 +2,7 @@ package io.panal.client.progress;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +75,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
     /// Ids of nodes that are not down. Whether tasks on other nodes run is unknown.
     public static Set<String> activeNodes(EngineClient engine) throws IOException {
         var active = new HashSet<String>();
-        for (JsonObject node : engine.list("/nodes")) {
+        for (JsonObject node : engine.list(Operation.NODE_LIST)) {
             if (!node.text("Status.State").equals("down")) {
                 active.add(node.text("ID"));
             }

@@ -5,6 +5,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import io.panal.core.model.TaskStatus;
 import java.io.IOException;
 import java.time.Instant;
@@ -60,8 +61,8 @@ public final class Reasons {
     /// The error of the newest task that has failed. The tasks that cause a rollback are not of the present
     /// specification, so no other line names them.
     public Optional<String> ofRollback(JsonObject service) throws IOException {
-        RequestPath all = RequestPath.of("/tasks").filters(Map.of("service", List.of(service.text("ID"))));
-        return engine.list(all.toString()).stream()
+        RequestPath all = RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID"))));
+        return engine.list(all).stream()
                 .filter(task -> States.actual(task) > States.COMPLETE && hasFailed(task))
                 .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
                 .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
@@ -115,8 +116,7 @@ public final class Reasons {
     private List<String> nodes(JsonObject service) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
-            for (JsonObject node : engine.list(RequestPath.of("/panal/services/", service.text("ID"), "/nodes")
-                    .toString())) {
+            for (JsonObject node : engine.list(RequestPath.of(Operation.SERVICE_NODES, service.text("ID")))) {
                 String reason = node.text("Reason");
                 lines.add("    node " + node.text("Hostname") + " "
                         + (reason.isEmpty() ? "accepts another task" : reason));

@@ -5,6 +5,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.route.RouteStatus;
 import java.io.IOException;
 import java.time.Instant;
@@ -36,7 +37,7 @@ public final class SwarmRoutes {
     }
 
     public static Survey survey(EngineClient engine, List<JsonObject> routes) throws IOException {
-        List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list("/panal/proxies");
+        List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list(Operation.ROUTE_PROXIES);
         Map<String, String> closed = new HashMap<>();
         for (JsonObject node : nodes) {
             node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
@@ -48,7 +49,7 @@ public final class SwarmRoutes {
 
     private static List<JsonObject> list(EngineClient engine) throws IOException {
         try {
-            return engine.list("/panal/routes");
+            return engine.list(Operation.ROUTE_LIST);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return List.of();

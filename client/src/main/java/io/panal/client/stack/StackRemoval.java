@@ -9,6 +9,8 @@ import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.compose.stack.StackPlan;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,8 +37,7 @@ public final class StackRemoval {
             boolean any = false;
             for (String kind : ASKED) {
                 List<JsonObject> objects = session.engine()
-                        .list(StackPaths.labelled("/" + kind + "s", stack, Map.of())
-                                .toString());
+                        .list(StackPaths.labelled(Verb.LIST.of(kind), stack, Map.of()));
                 objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
                 any |= !objects.isEmpty();
                 found.put(kind, objects);
@@ -104,7 +105,7 @@ public final class StackRemoval {
         session.out().println("Removing " + kind + " " + name(object));
         String id = object.has("ID") ? object.text("ID") : object.text("Id");
         try {
-            session.engine().delete(RequestPath.of("/" + kind + "s/", id).toString());
+            session.engine().delete(Verb.REMOVE.of(kind), id);
             return true;
         } catch (RefusedException refused) {
             session.out().flush();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The table of the Engine API's routes, each with its right and its object; the name is its action. A route of
-/// the host that is not here is the administrator's.
+/// the host that is not here is the administrator's. Panal's clients take their paths from here.
 public enum Operation {
     SYSTEM_PING("GET /_ping", Right.ANYBODY, Subject.NONE, Place.HOST),
     SYSTEM_PING_HEAD("HEAD /_ping", Right.ANYBODY, Subject.NONE, Place.HOST),
@@ -19,6 +19,11 @@ public enum Operation {
     SYSTEM_WHOAMI("GET /panal/whoami", Right.VIEW, Subject.NONE, Place.HOST),
     REGISTRY_LOGIN("POST /auth", Right.DEPLOY, Subject.NONE, Place.HOST),
     REGISTRY_INSPECT("GET /distribution/{name...}/json", Right.DEPLOY, Subject.NONE, Place.HOST),
+    REGISTRY("GET /panal/registry", Right.ADMIN, Subject.NONE, Place.HOST),
+    REGISTRY_REMOVE("DELETE /panal/registry", Right.ADMIN, Subject.NONE, Place.HOST),
+    BUILD("POST /build", Right.ADMIN, Subject.NONE, Place.HOST),
+    ALERT_TEST("POST /panal/alerts/{name}/test", Right.ADMIN, Subject.NONE, Place.HOST),
+    AUDIT("GET /panal/audit", Right.ADMIN, Subject.NONE, Place.HOST),
     AUDIT_OF_NODE("GET /panal/audit/own", Right.ADMIN, Subject.NONE, Place.HOST),
     SYSTEM_PATH("GET /panal/path", Right.HIDDEN, Subject.NONE, Place.HOST),
     IMAGE_INSPECT("GET /images/{name...}/json", Right.HIDDEN, Subject.NONE, Place.HOST),
@@ -28,6 +33,15 @@ public enum Operation {
     SWARM_INSPECT("GET /swarm", Right.VIEW, Subject.NONE, Place.CLUSTER),
     SWARM_UNLOCK_KEY("GET /swarm/unlockkey", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     SWARM_UPDATE("POST /swarm/update", Right.ADMIN, Subject.NONE, Place.CLUSTER),
+    SWARM_INIT("POST /swarm/init", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_JOIN("POST /swarm/join", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_LEAVE("POST /swarm/leave", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_UNLOCK("POST /swarm/unlock", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_BACKUP("POST /panal/swarm/backup", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_SNAPSHOTS("POST /panal/swarm/snapshots", Right.ADMIN, Subject.NONE, Place.HOST),
+    SWARM_RESTORE("POST /panal/swarm/restore", Right.ADMIN, Subject.NONE, Place.HOST),
+    INVITATIONS("POST /panal/invitations", Right.ADMIN, Subject.NONE, Place.HOST),
+    INVITATIONS_REMOVE("DELETE /panal/invitations", Right.ADMIN, Subject.NONE, Place.HOST),
     NODE_LIST("GET /nodes", Right.VIEW, Subject.NODE, Place.CLUSTER),
     NODE_INSPECT("GET /nodes/{id}", Right.VIEW, Subject.NODE, Place.CLUSTER),
     NODE_UPDATE("POST /nodes/{id}/update", Right.ADMIN, Subject.NODE, Place.CLUSTER),
@@ -36,6 +50,7 @@ public enum Operation {
     REBALANCE_PLAN("GET /panal/rebalance/plan", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     REBALANCE_LIST("GET /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     USER_LIST("GET /panal/users", Right.ADMIN, Subject.NONE, Place.CLUSTER),
+    USER_OPEN("POST /panal/users/open", Right.ADMIN, Subject.NONE, Place.HOST),
     USER_CREATE("POST /panal/users/{name}/create", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     USER_INSPECT("GET /panal/users/{name}", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     USER_UPDATE("POST /panal/users/{name}/update", Right.ADMIN, Subject.NONE, Place.CLUSTER),
@@ -66,6 +81,11 @@ public enum Operation {
     NETWORK_LIST("GET /networks", Right.VIEW, Subject.NETWORK, Place.BOTH),
     NETWORK_CREATE("POST /networks/create", Right.DEPLOY, Subject.NONE, Place.BOTH),
     NETWORK_INSPECT("GET /networks/{name...}", Right.VIEW, Subject.NETWORK, Place.BOTH),
+    NETWORK_CONNECT("POST /networks/{name...}/connect", Right.ADMIN, Subject.NONE, Place.HOST),
+    NETWORK_DISCONNECT("POST /networks/{name...}/disconnect", Right.ADMIN, Subject.NONE, Place.HOST),
+    NETWORK_PRUNE("POST /networks/prune", Right.ADMIN, Subject.NONE, Place.HOST),
+    NETWORK_CHECK("GET /panal/network", Right.ADMIN, Subject.NONE, Place.HOST),
+    NETWORK_REPAIR("POST /panal/network/repair", Right.ADMIN, Subject.NONE, Place.HOST),
     NETWORK_REMOVE("DELETE /networks/{name...}", Right.DEPLOY, Subject.NETWORK, Place.BOTH),
     VOLUME_LIST("GET /panal/volumes", Right.VIEW, Subject.VOLUME, Place.CLUSTER),
     VOLUME_INSPECT("GET /panal/volumes/{name}", Right.VIEW, Subject.VOLUME, Place.CLUSTER),
@@ -74,6 +94,10 @@ public enum Operation {
     VOLUME_BACKUP("POST /panal/volumes/{name}/backup", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_VERIFY("POST /panal/volumes/{name}/verify", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
+    VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Right.ADMIN, Subject.NONE, Place.HOST),
+    VOLUME_COPIES("GET /panal/volumes/{name}/copies", Right.ADMIN, Subject.NONE, Place.HOST),
+    VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Right.ADMIN, Subject.NONE, Place.HOST),
+    VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_FORGET("POST /panal/volumes/{name}/forget", Right.ADMIN, Subject.VOLUME, Place.CLUSTER),
     ROUTE_LIST("GET /panal/routes", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ROUTE_AUTHORITY("GET /panal/routes/authority", Right.VIEW, Subject.NONE, Place.CLUSTER),
@@ -124,6 +148,21 @@ public enum Operation {
         VOLUME
     }
 
+    /// For code that treats several kinds of objects alike.
+    public enum Verb {
+        LIST,
+        CREATE,
+        INSPECT,
+        UPDATE,
+        REMOVE,
+        LOGS;
+
+        /// @param kind such as `secret`
+        public Operation of(String kind) {
+            return Operation.valueOf(kind.toUpperCase(Locale.ROOT) + "_" + name());
+        }
+    }
+
     /// Who answers.
     public enum Place {
         HOST,
@@ -137,7 +176,9 @@ public enum Operation {
     private static final Map<String, Operation> BY_ROUTE = new LinkedHashMap<>();
 
     static {
-        Stream.of(values()).forEach(operation -> BY_ROUTE.put(operation.route, operation));
+        for (Operation operation : values()) {
+BY_ROUTE.put(operation.route, operation);
+}
     }
 
     private final String route;

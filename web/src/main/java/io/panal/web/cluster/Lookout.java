@@ -8,9 +8,10 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.engine.Response;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +31,8 @@ final class Lookout implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Lookout.class.getName());
 
     /// Docker has no events of type `task` and sends none. Panal sends them if a client asks for this type.
-    private static final String EVENTS = RequestPath.of("/events")
-            .filters(Map.of("type", List.of("node", "service", "network", "task")))
-            .toString();
+    private static final RequestPath EVENTS = RequestPath.of(Operation.SYSTEM_EVENTS)
+            .filters(Map.of("type", List.of("node", "service", "network", "task")));
 
     private final DaemonAddress manager;
     private final BiConsumer<Lookout, News> told;

@@ -5,6 +5,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.List;
 
@@ -16,7 +17,7 @@ import java.util.List;
 public record OwnRights(String user, boolean admin, List<String> deploy) {
     public static OwnRights read(DaemonAddress manager) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonObject own = engine.get("/panal/whoami");
+            JsonObject own = engine.get(Operation.SYSTEM_WHOAMI);
             return new OwnRights(own.text("Name"), own.isTrue("Rights.Admin"), own.texts("Rights.Deploy"));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {

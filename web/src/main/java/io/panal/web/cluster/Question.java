@@ -1,6 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.engine.RequestPath;
+import io.panal.core.access.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,15 +28,19 @@ sealed interface Question {
         }
     }
 
-    default String path() {
-        RequestPath list = RequestPath.of("/" + part().key());
+    default RequestPath path() {
+        RequestPath list = RequestPath.of(switch (part()) {
+case NODES -> Operation.NODE_LIST;
+case SERVICES -> Operation.SERVICE_LIST;
+case TASKS -> Operation.TASK_LIST;
+case NETWORKS -> Operation.NETWORK_LIST;
+});
         return switch (this) {
-            case All _ -> list.toString();
+            case All _ -> list;
             case OfServices(PicturePart part, Set<String> services) ->
-                list.filters(Map.of(part == PicturePart.TASKS ? "service" : "id", services))
-                        .toString();
+                list.filters(Map.of(part == PicturePart.TASKS ? "service" : "id", services));
             case ManagerNodes _ ->
-                list.filters(Map.of("role", List.of("manager"))).toString();
+                list.filters(Map.of("role", List.of("manager")));
         };
     }
 }

@@ -7,6 +7,7 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -24,8 +25,8 @@ public final class ServiceDetails {
     public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             List<JsonObject> tasks =
-                    found(engine, RequestPath.of("/tasks").filters(Map.of("service", List.of(service))));
-            DownNodes down = DownNodes.of(Drawing.nodes(engine.list("/nodes")).values());
+                    found(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
+            DownNodes down = DownNodes.of(Drawing.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
                     .map(ListedTask::of)
                     .sorted(ListedTask.NEWEST_FIRST)
@@ -37,7 +38,7 @@ public final class ServiceDetails {
     /// What each node says to another task; Docker does not tell.
     public static List<NodeReason> why(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            return found(engine, RequestPath.of("/panal/services/", service, "/nodes")).stream()
+            return found(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()
                     .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))
                     .sorted(Comparator.comparing(NodeReason::name, Text.NATURAL))
                     .toList();
@@ -46,7 +47,7 @@ public final class ServiceDetails {
 
     private static List<JsonObject> found(EngineClient engine, RequestPath path) throws IOException {
         try {
-            return engine.list(path.toString());
+            return engine.list(path);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return List.of();

@@ -4,6 +4,7 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
 
@@ -18,7 +19,7 @@ public record TaskPlace(DaemonAddress engine, String container) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(task));
         }
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonObject found = engine.get("/tasks/" + task);
+            JsonObject found = engine.get(Operation.TASK_INSPECT, task);
             String container = found.text("Status.ContainerStatus.ContainerID");
             if (container.isEmpty() || !found.text("Status.State").equals("running")) {
                 throw new HttpRefusal(409, "the task is not running: it is " + found.text("Status.State"));
@@ -26,9 +27,9 @@ public record TaskPlace(DaemonAddress engine, String container) {
             String node = found.text("NodeID");
             // A manager of Panal passes requests on to other nodes.
             return !OwnRights.read(manager).user().isEmpty()
-                            || node.equals(engine.get("/info").text("Swarm.NodeID"))
+                            || node.equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
                     ? new TaskPlace(manager, container)
-                    : new TaskPlace(engineOf(manager, engine.get("/nodes/" + node)), container);
+                    : new TaskPlace(engineOf(manager, engine.get(Operation.NODE_INSPECT, node)), container);
         }
     }
 

@@ -5,6 +5,8 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
+import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.web.http.JsonRecords;
@@ -43,10 +45,10 @@ public final class MergedLogs {
     /// `follow`.
     public static void answer(Exchange exchange, DaemonAddress manager) throws IOException {
         var logs = new MergedLogs(manager, exchange.query().isSet("follow"));
-        List<String> paths = logs.paths(exchange);
+        List<RequestPath> paths = logs.paths(exchange);
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            for (String path : paths) {
+            for (RequestPath path : paths) {
                 readers.execute(() -> logs.read(path));
             }
             logs.write(new BufferedOutputStream(exchange.stream(200, "application/x-ndjson")), paths.size());
@@ -65,22 +67,21 @@ public final class MergedLogs {
         }
     }
 
-    private List<String> paths(Exchange exchange) throws HttpRefusal {
-        List<String> paths = new ArrayList<>();
+    private List<RequestPath> paths(Exchange exchange) throws HttpRefusal {
+        List<RequestPath> paths = new ArrayList<>();
         for (String kind : List.of("service", "task")) {
             for (String id : exchange.query().all(kind)) {
                 if (!id.matches("\\w[\\w.-]*")) {
                     throw new HttpRefusal(400, "\"%s\" is no name of a %s".formatted(id, kind));
                 }
-                paths.add(RequestPath.of("/" + kind + "s/", id, "/logs")
+                paths.add(RequestPath.of(Verb.LOGS.of(kind), id)
                         .with("stdout", 1)
                         .with("stderr", 1)
                         .with("timestamps", 1)
                         .with("details", 1)
                         .with("follow", follows ? 1 : 0)
                         .with("since", exchange.query().first("since").orElse("0"))
-                        .with("tail", exchange.query().first("tail").orElse("all"))
-                        .toString());
+                        .with("tail", exchange.query().first("tail").orElse("all")));
             }
         }
         if (paths.size() > MOST_SOURCES) {
@@ -89,13 +90,13 @@ public final class MergedLogs {
         return paths;
     }
 
-    private void read(String path) {
+    private void read(RequestPath path) {
         try {
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
                     InputStream log = engine.stream(path)) {
                 LogPieces.read(log, messages::put);
                 // A daemon that stops ends the log of a service in good order.
-                if (follows && path.startsWith("/services/")) {
+                if (follows && path.operation() == Operation.SERVICE_LOGS) {
                     messages.put(new LogMessage.Broken("the manager has ended the log"));
                 }
             } catch (RefusedException refused) {

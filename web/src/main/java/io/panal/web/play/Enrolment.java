@@ -1,8 +1,10 @@
 package io.panal.web.play;
 
 import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.core.ProgressTimeout;
+import io.panal.core.access.Operation;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
@@ -39,13 +41,13 @@ final class Enrolment {
     Invitation begin(Machine machine) throws IOException {
         var request =
                 Map.of("ListenAddr", LISTEN, "AdvertiseAddr", machine.address().toString());
-        engines.ask(machine.name(), Engines.SLOW, engine -> engine.postText("/swarm/init", request));
+        engines.ask(machine.name(), Engines.SLOW, engine -> engine.postText(Operation.SWARM_INIT, request));
         return invitation(machine);
     }
 
     /// Gets the join data from a manager.
     Invitation invitation(Machine manager) throws IOException {
-        JsonObject swarm = engines.ask(manager.name(), Engines.SLOW, engine -> engine.get("/swarm"));
+        JsonObject swarm = engines.ask(manager.name(), Engines.SLOW, engine -> engine.get(Operation.SWARM_INSPECT));
         return new Invitation(
                 manager.address() + ":2377", swarm.text("JoinTokens.Manager"), swarm.text("JoinTokens.Worker"));
     }
@@ -76,7 +78,7 @@ final class Enrolment {
                 token);
         for (int attempt = 1; ; attempt++) {
             try {
-                engines.ask(machine.name(), Engines.SLOW, engine -> engine.post("/swarm/join", request));
+                engines.ask(machine.name(), Engines.SLOW, engine -> engine.post(Operation.SWARM_JOIN, request));
                 return;
             } catch (RefusedException refused) {
                 // The request timed out, but the join continues in the background.
@@ -104,16 +106,16 @@ final class Enrolment {
     }
 
     private String standing(MachineName machine) throws IOException {
-        return engines.ask(machine, Engines.SLOW, engine -> engine.get("/info").text("Swarm.LocalNodeState"));
+        return engines.ask(machine, Engines.SLOW, engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
     }
 
     /// Sets the labels of a machine's node.
     void label(MachineName manager, MachineName machine, Map<String, String> labels) throws IOException {
         engines.ask(manager, Engines.SLOW, engine -> {
-            JsonObject node = node(engine.list("/nodes"), machine);
+            JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
             JsonObject spec = node.tree("Spec").put("Labels", labels);
             return engine.post(
-                    "/nodes/%s/update?version=%d".formatted(node.text("ID"), node.number("Version.Index")), spec.map());
+                    RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index")), spec.map());
         });
     }
 
@@ -130,7 +132,7 @@ final class Enrolment {
     }
 
     private long ready(MachineName manager) throws IOException {
-        return engines.ask(manager, Engines.SLOW, engine -> engine.list("/nodes")).stream()
+        return engines.ask(manager, Engines.SLOW, engine -> engine.list(Operation.NODE_LIST)).stream()
                 .filter(node -> node.text("Status.State").equals("ready"))
                 .count();
     }
@@ -138,14 +140,14 @@ final class Enrolment {
     /// Makes a machine leave the swarm; a manager is demoted first.
     void dismiss(MachineName manager, MachineName machine) throws IOException {
         engines.ask(manager, Engines.SLOW, engine -> {
-            JsonObject node = node(engine.list("/nodes"), machine);
+            JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
             if (node.text("Spec.Role").equals("manager")) {
                 JsonObject spec = node.tree("Spec").put("Role", "worker");
                 engine.post(
-                        "/nodes/%s/update?version=%d".formatted(node.text("ID"), node.number("Version.Index")),
+                        RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index")),
                         spec.map());
             }
-            engine.delete("/nodes/%s?force=true".formatted(node.text("ID")));
+            engine.delete(RequestPath.of(Operation.NODE_REMOVE, node.text("ID")).with("force", true));
             return true;
         });
     }

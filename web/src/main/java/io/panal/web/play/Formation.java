@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.machines.Machines;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.EngineOptions;
@@ -192,10 +193,10 @@ final class Formation {
             }
         }
         for (Map<String, Object> network : template.networks()) {
-            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post("/networks/create", network));
+            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post(Operation.NETWORK_CREATE, network));
         }
         for (Map<String, Object> service : template.services()) {
-            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post("/services/create", service));
+            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post(Operation.SERVICE_CREATE, service));
         }
         for (var stack : template.stacks().entrySet()) {
             witness.note(Kind.DEPLOY.of("", stack.getKey()));

@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,14 +18,14 @@ record Inventory(Engines engines, MachineName manager) {
             throws IOException {
         var networkNames = new HashMap<String, String>();
         var networks = new ArrayList<Map<String, Object>>();
-        for (JsonObject network : engines.ask(manager, Engines.QUICK, engine -> engine.list("/networks"))) {
+        for (JsonObject network : engines.ask(manager, Engines.QUICK, engine -> engine.list(Operation.NETWORK_LIST))) {
             networkNames.put(network.text("Id"), network.text("Name"));
             if (network.text("Scope").equals("swarm") && !network.isTrue("Ingress")) {
                 networks.add(request(network));
             }
         }
         var services = new ArrayList<Map<String, Object>>();
-        for (JsonObject service : engines.ask(manager, Engines.QUICK, engine -> engine.list("/services"))) {
+        for (JsonObject service : engines.ask(manager, Engines.QUICK, engine -> engine.list(Operation.SERVICE_LIST))) {
             JsonObject spec = service.tree("Spec");
             JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
             if (container.trees("Secrets").isEmpty()

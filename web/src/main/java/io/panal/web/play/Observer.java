@@ -1,10 +1,11 @@
 package io.panal.web.play;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -94,13 +95,13 @@ final class Observer {
     /// Adds a manager's information; other machines refuse.
     private boolean isManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
         try {
-            List<JsonObject> nodes = engines.ask(name, Engines.QUICK, engine -> engine.list("/nodes"));
+            List<JsonObject> nodes = engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.NODE_LIST));
             for (JsonObject node : nodes) {
                 roles.put(
                         node.text("Description.Hostname"),
                         new NodeRole(node.text("Spec.Role"), node.isTrue("ManagerStatus.Leader")));
             }
-            for (JsonObject service : engines.ask(name, Engines.QUICK, engine -> engine.list("/services"))) {
+            for (JsonObject service : engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.SERVICE_LIST))) {
                 addPorts(service.trees("Endpoint.Ports"), "PublishedPort", ports);
             }
             return true;
@@ -113,7 +114,7 @@ final class Observer {
     private Set<Integer> published(MachineName name) {
         var ports = new TreeSet<Integer>();
         try {
-            for (JsonObject container : engines.ask(name, Engines.QUICK, engine -> engine.list("/containers/json"))) {
+            for (JsonObject container : engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.CONTAINER_LIST))) {
                 addPorts(container.trees("Ports"), "PublicPort", ports);
             }
         } catch (IOException silent) {

@@ -2,6 +2,7 @@ package io.panal.web.play;
 
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
@@ -13,8 +14,8 @@ import io.panal.web.play.SessionView.Load;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,12 +112,12 @@ public final class PlaySession {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
         }
-        JsonObject task = engines.ask(manager(), Engines.QUICK, engine -> engine.get("/tasks/" + id));
+        JsonObject task = engines.ask(manager(), Engines.QUICK, engine -> engine.get(Operation.TASK_INSPECT, id));
         String container = task.text("Status.ContainerStatus.ContainerID");
         if (container.isEmpty() || !task.text("Status.State").equals("running")) {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
-        JsonObject node = engines.ask(manager(), Engines.QUICK, engine -> engine.get("/nodes/" + task.text("NodeID")));
+        JsonObject node = engines.ask(manager(), Engines.QUICK, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
         return new Place(machine(node.text("Description.Hostname")), container);
     }
 

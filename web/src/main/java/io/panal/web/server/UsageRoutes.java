@@ -5,6 +5,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
+import io.panal.core.access.Operation;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -21,11 +22,11 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         router.on(
                 "GET",
                 access.path() + "/scaling/{service}",
-                call -> pass(call, RequestPath.of("/panal/services/", call.name("service"), "/scaling")));
+                call -> pass(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
     }
 
     private void usage(Call call) throws IOException {
-        RequestPath path = RequestPath.of("/panal/usage");
+        RequestPath path = RequestPath.of(Operation.SYSTEM_USAGE);
         for (String kind : List.of("node", "service", "stack")) {
             path = path.with(kind, call.query().text(kind));
         }
@@ -36,7 +37,7 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             JsonRecords.respond(
-                    call.exchange(), 200, engine.get(path.toString()).map());
+                    call.exchange(), 200, engine.get(path).map());
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));
