@@ -163,6 +163,8 @@ def install_newer(server, version):
         repository.add(server)
         # Without the option, apt-get keeps a package back that needs a further one.
         server.sh("apt-get update && apt-get upgrade -y --with-new-pkgs")
+        # Between two releases both daemons name the same version, and only their packages differ.
+        same(server.sh("dpkg-query -W -f '${Version}' panal"), run("dpkg-deb", "--field", WORK / repository.PACKAGE, "Version"), f"the package on {server.name}")
         eventually(lambda: expect(version in nodes(server if server in MANAGERS else MANAGERS[0])[server.name][2], f"{server.name} does not run {version}"), 120)
 
 
@@ -184,9 +186,10 @@ def elect(wanted):
 
 
 def update_service(asked, round):
-    """`asked` has another release than the leader, and forwards the request."""
+    """`asked` has another release than the leader, and forwards the request and the question of `panal doctor`."""
     asked.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
     eventually(lambda: same([f"ROUND={round}" in each for each in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
+    eventually(lambda: is_healthy(asked), 120)
     say(f"  updated a service through {asked.name}")
 
 

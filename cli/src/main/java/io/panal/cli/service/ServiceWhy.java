@@ -54,12 +54,10 @@ final class ServiceWhy implements Subcommand.Action {
                             "%d ended with status 0, so the restart policy starts no other; `docker service update --force %s` does."
                                     .formatted(finished, service.text("Spec.Name")));
         }
-        List<String> reasons = new Reasons(engine, session.now()).of(service, standing);
-        reasons.forEach(session.out()::println);
-        volumes(engine, service.text("Spec.Name"), String.join("\n", reasons)).forEach(session.out()::println);
+        new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
+        volumes(engine, service.text("Spec.Name")).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
-        ProblemList.concerning(Set.of(service.text("ID")), engine).stream()
-                .filter(line -> !line.contains("`panal service why "))
+        ProblemList.concerning(Set.of(service.text("ID")), engine, true)
                 .forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
             session.out().print(ScaleReport.of(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
@@ -68,13 +66,11 @@ final class ServiceWhy implements Subcommand.Action {
     }
 
     /// A line for each pinned volume of the service; Docker daemons have none.
-    ///
-    /// @param said the tasks' reasons, which are not repeated
-    private static List<String> volumes(EngineClient engine, String service, String said) throws IOException {
+    private static List<String> volumes(EngineClient engine, String service) throws IOException {
         try {
             return engine.list(Operation.VOLUME_LIST).stream()
                     .filter(volume -> volume.texts("PinnedServices").contains(service))
-                    .map(volume -> line(volume, said))
+                    .map(volume -> line(volume, service))
                     .toList();
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
@@ -84,9 +80,11 @@ final class ServiceWhy implements Subcommand.Action {
         }
     }
 
-    private static String line(JsonObject volume, String said) {
+    private static String line(JsonObject volume, String service) {
+// The reason of a task that waits for the volume has said it already.
+boolean isAwaited = volume.trees("Tasks").stream().anyMatch(task -> task.text("Service").equals(service) && task.text("State").equals("pending") && !task.text("Error").isEmpty());
         var line = new StringBuilder(
-                said.contains(volume.text("Problem"))
+                isAwaited || volume.text("Problem").isEmpty()
                         ? "Volume %s is pinned to %s".formatted(volume.text("Name"), volume.text("Hostname"))
                         : Text.capital(volume.text("Problem")));
         if (!volume.text("Notice").isEmpty()) {

@@ -81,7 +81,8 @@ final class StackImages {
                 query.with("dockerfile", BuildContext.DOCKERFILE);
                 BuildContext.write(build, out);
             }
-            var answer = EngineClient.checked(connection.send("POST", target(query, build), headers, body, -1));
+            String target = "/v" + session.engine().version() + target(query, build);
+var answer = EngineClient.checked(connection.send("POST", target, headers, body, -1));
             show(answer.body(), session);
         }
     }

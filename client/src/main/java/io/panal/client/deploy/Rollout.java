@@ -323,6 +323,6 @@ public final class Rollout {
                 seen.services().values().stream()
                         .map(service -> service.text("ID"))
                         .collect(Collectors.toSet()),
-                engine);
+                engine, false);
     }
 }

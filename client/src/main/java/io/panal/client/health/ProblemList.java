@@ -46,7 +46,8 @@ JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
     /// Two lines for each problem of these services, then of the nodes and of the whole swarm.
     ///
     /// @param services their ids
-    public static List<String> concerning(Set<String> services, EngineClient engine) throws IOException {
+    /// @param showsTasks whether the caller prints what `panal service why` does
+    public static List<String> concerning(Set<String> services, EngineClient engine, boolean showsTasks) throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))
                         || List.of("node", "swarm").contains(problem.text("Object.Type")))
@@ -55,7 +56,9 @@ JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
         List<String> lines = new ArrayList<>();
         for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {
             lines.add("Problem: " + problem.text("Cause"));
-            lines.add("       > " + problem.text("Cure"));
+            if (!showsTasks || !problem.isTrue("RefersToTasks")) {
+lines.add("       > " + problem.text("Cure"));
+}
         }
         if (found.size() > PRINTED_MAX) {
             lines.add("`panal doctor` lists %d more.".formatted(found.size() - PRINTED_MAX));

@@ -1,8 +1,9 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.Optional;
 /// @param cause one sentence that names the object
 /// @param cure advice; a command in it stands between backticks
 /// @param follows the id of the node whose own problem explains this one; empty if there is none
+/// @param refersToTasks whether the cure only sends the reader to `panal service why`
 public record Problem(
         String id,
         Kind kind,
@@ -25,7 +27,7 @@ public record Problem(
         Instant since,
         String cause,
         String cure,
-        String follows) {
+        String follows, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
     /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
     /// @param id of a route, its service's
     public record Subject(String type, String id, String name) {
@@ -64,8 +66,7 @@ public record Problem(
                 object,
                 what.since().truncatedTo(ChronoUnit.SECONDS),
                 what.cause(),
-                what.cure(),
-                "");
+                what.cure(), "", false);
     }
 
     /// A node's own condition, whose cause lacks its name.
@@ -74,8 +75,12 @@ public record Problem(
     }
 
     Problem withCause(String other) {
-        return new Problem(id, kind, severity, object, since, other, cure, follows);
+        return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
     }
+
+Problem referringToTasks() {
+return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
+}
 
     Problem following(Optional<Node> node) {
         return new Problem(
@@ -86,6 +91,6 @@ public record Problem(
                 since,
                 cause,
                 cure,
-                node.map(own -> own.id().value()).orElse(""));
+                node.map(own -> own.id().value()).orElse(""), refersToTasks);
     }
 }

@@ -159,11 +159,10 @@ final class ServiceProblems {
         }
         String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
                 + (error.isEmpty() ? "" : ": " + error);
-        String cure = isOutOfMemory
-                ? "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`"
-                : "`panal service why %s` shows the last output";
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
-        return found(service, first.status().timestamp(), cause, cure)
+        Instant since = first.status().timestamp();
+String cure = "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
+return (isOutOfMemory ? found(service, since, cause, cure) : ofTasks(service, since, cause, "shows the last output"))
                 .map(problem -> problem.following(last.flatMap(this::culprit)));
     }
 
@@ -191,11 +190,11 @@ final class ServiceProblems {
                         || since.plus(SLOW_LOOP).isBefore(last.status().timestamp())
                         || seen.hasLasted(head.meta().createdAt(), ranFor(last).multipliedBy(2))
                 ? Optional.empty()
-                : found(
+                : ofTasks(
                         service,
                         since,
                         "its tasks end again and again: " + last.status().err(),
-                        "`panal service why %s` shows the last output");
+                        "shows the last output");
     }
 
     private Optional<Problem> waiting(Service service, List<Task> slot) {
@@ -230,11 +229,11 @@ final class ServiceProblems {
                                 && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
-        return found(
+        return ofTasks(
                         service,
                         since,
                         "a task " + awaited(head, volumes),
-                        "`panal service why %s` has the reason of each task and node")
+                        "has the reason of each task and node")
                 .map(problem -> problem.following(culprit(head).or(() -> lost)));
     }
 
@@ -297,11 +296,11 @@ final class ServiceProblems {
         if (!isEmpty || view.nodes().all().stream().anyMatch(node -> suits(service, node))) {
             return Optional.empty();
         }
-        return found(
+        return ofTasks(
                         service,
                         service.meta().updatedAt(),
                         "it is global, and no node suits it",
-                        "`panal service why %s` has the reason of each node")
+                        "has the reason of each node")
                 .map(problem -> problem.following(
                         missed.stream().filter(node -> fits(service, node)).findFirst()));
     }
@@ -361,6 +360,10 @@ final class ServiceProblems {
     private Optional<Node> culprit(Task task) {
         return nodeOf(task).filter(node -> NodeProblems.isMissed(node) || node.isImpaired());
     }
+
+    private Optional<Problem> ofTasks(Service service, Instant stamp, String cause, String shown) {
+return found(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::referringToTasks);
+}
 
     /// @param cure a format for the service's name
     private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {

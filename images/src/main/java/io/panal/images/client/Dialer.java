@@ -97,7 +97,7 @@ final class Dialer {
         try {
             addresses = NameLookup.addresses(https.getHost());
         } catch (RegistryException unknown) {
-            throw RegistryException.unreachable("Get \"%s/v2/\": %s".formatted(https, unknown.getMessage()));
+            throw RegistryException.unreachable("Get \"%s/v2/\"".formatted(https), unknown.getMessage());
         }
         if (!insecure.holds(https.getAuthority(), addresses, hasCertificates)) {
             reach(https, addresses, portOf(https));
@@ -179,7 +179,7 @@ final class Dialer {
                 reason = "dial tcp %s: %s".formatted(text(peer), reason(failure));
             }
         }
-        throw RegistryException.unreachable("Get \"%s/v2/\": %s".formatted(url, reason));
+        throw RegistryException.unreachable("Get \"%s/v2/\"".formatted(url), reason);
     }
 
     private static boolean speaksTls(InetSocketAddress peer) {

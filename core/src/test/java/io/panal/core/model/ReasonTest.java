@@ -1,0 +1,42 @@
+package io.panal.core.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ReasonTest {
+    private static <T> T stored(Object value, Class<T> type) {
+        return Codec.BINARY.read(Codec.BINARY.write(value), type);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aKindIsKeptWhateverItsSentenceSays(TaskStatus.Reason kind) {
+        TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "").because(kind, "out of memory");
+        assertThat(stored(status, TaskStatus.class).reason()).contains(kind);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            no suitable node (insufficient resources on 2 nodes) | NO_SUITABLE_NODE
+            waits for service db to be created                   | DEPENDENCY
+            volume db is on one, which is down                   | VOLUME_UNAVAILABLE
+            volume db has a writer, service db                   | VOLUME_IN_USE
+            out of memory (task: non-zero exit (137))            | OUT_OF_MEMORY
+            task: non-zero exit (1)                              | OTHER
+            """)
+    void aTaskOfThePreviousReleaseGetsItsKindWhenItIsRead(String error, TaskStatus.Reason kind) {
+        assertThat(stored(Map.of("Err", error), TaskStatus.class).reason()).contains(kind);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"the node left the swarm, LEFT", "its certificate expired at 2026-01-01T00:00:00Z, CERTIFICATE_EXPIRED", "heartbeat failure, OTHER"})
+    void aNodeOfThePreviousReleaseGetsItsKindWhenItIsRead(String message, Node.Reason kind) {
+        assertThat(stored(Map.of("Message", message), Node.Status.class).reason()).contains(kind);
+    }
+}
