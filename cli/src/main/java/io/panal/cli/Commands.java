@@ -27,15 +27,7 @@ final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
             List.of("alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user", "volume"),
-            List.of(
-                    "audit",
-                    "completion",
-                    "doctor",
-                    "info",
-                    "network",
-                    "registry",
-                    "version",
-                    "whoami"));
+            List.of("audit", "completion", "doctor", "info", "network", "registry", "version", "whoami"));
 
     private final List<Subcommand> outside;
     private @Nullable CommandLine commandLine;

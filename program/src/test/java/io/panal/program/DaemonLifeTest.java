@@ -306,8 +306,7 @@ class DaemonLifeTest {
                 System.getProperty("java.class.path"),
                 ThrowingDaemon.class.getName());
         try (var daemon = new DaemonProcess(own, Map.of(), java, List.of())) {
-            assertThat(DaemonProcess.holds(
-                            () -> daemon.docker("ps").startsWith("CONTAINER")))
+            assertThat(DaemonProcess.holds(() -> daemon.docker("ps").startsWith("CONTAINER")))
                     .as(daemon.logged())
                     .isTrue();
 

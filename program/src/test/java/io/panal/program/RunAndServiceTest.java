@@ -158,8 +158,7 @@ class RunAndServiceTest {
     /// Creates a container, lets it report, removes it, and returns all that was seen without names and ids.
     private static String life(String name, String create, String remove) throws InterruptedException {
         String since = run("date +%s.%N; " + create.replace("@", name) + " >/dev/null 2>&1");
-        String id = await(() -> daemon.docker("ps", "-q", "--no-trunc"), "\n")
-                .strip();
+        String id = await(() -> daemon.docker("ps", "-q", "--no-trunc"), "\n").strip();
         await(() -> daemon.get("/containers/%s/logs?stdout=1".formatted(id)), "reported");
         List<String> seen = new ArrayList<>();
         seen.add(run("""

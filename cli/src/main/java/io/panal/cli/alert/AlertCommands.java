@@ -177,8 +177,7 @@ public final class AlertCommands {
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject secret : session.engine()
-                .list(RequestPath.of(Operation.SECRET_LIST)
-                        .filters(Map.of("label", List.of(Secret.ALERT_FORMAT))))) {
+                .list(RequestPath.of(Operation.SECRET_LIST).filters(Map.of("label", List.of(Secret.ALERT_FORMAT))))) {
             Map<String, String> labels = secret.strings("Spec.Labels");
             String fine = labels.containsKey(Receiver.DELIVERED) ? "delivered" : "nothing sent yet";
             Map<String, @Nullable Object> row = new HashMap<>();
@@ -196,9 +195,7 @@ public final class AlertCommands {
     }
 
     private static int test(Arguments arguments, Session session) throws CommandFailure, IOException {
-        session.engine()
-                .post(RequestPath.of(Operation.ALERT_TEST, arguments.operand(0)),
-                        null);
+        session.engine().post(RequestPath.of(Operation.ALERT_TEST, arguments.operand(0)), null);
         session.out().println(arguments.operand(0) + " has accepted the test.");
         return 0;
     }
@@ -219,10 +216,7 @@ public final class AlertCommands {
     }
 
     private static Optional<JsonObject> secret(String name, EngineClient engine) throws IOException {
-        return engine
-                .list(RequestPath.of(Operation.SECRET_LIST)
-                        .filters(Map.of("name", List.of(name))))
-                .stream()
+        return engine.list(RequestPath.of(Operation.SECRET_LIST).filters(Map.of("name", List.of(name)))).stream()
                 .filter(secret -> secret.text("Spec.Name").equals(name))
                 .findFirst();
     }
@@ -232,7 +226,8 @@ public final class AlertCommands {
     }
 
     private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {
-        engine.post(RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
+        engine.post(
+                RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
                         .with("version", secret.number("Version.Index")),
                 secret.tree("Spec").put("Labels", labels).map());
     }

@@ -49,7 +49,8 @@ public final class DoctorCommand implements Subcommand.Action {
                     + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
-    private static final RequestPath OWN_NETWORKS = RequestPath.of(Operation.NETWORK_CHECK).with("compare", false);
+    private static final RequestPath OWN_NETWORKS =
+            RequestPath.of(Operation.NETWORK_CHECK).with("compare", false);
     private static final Path INSTALLED_PAGE = Path.of("/usr/share/doc/panal/manual/reference/problems.html");
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
@@ -120,8 +121,7 @@ public final class DoctorCommand implements Subcommand.Action {
             }
             say.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
         }
-        RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR)
-                .filters(Map.of("node", List.of("self")));
+        RequestPath repair = RequestPath.of(Operation.NETWORK_REPAIR).filters(Map.of("node", List.of("self")));
         for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
             for (JsonObject each : node.trees("Differences")) {
                 say.accept("fixed  %s (found: %s)".formatted(each.text("What"), each.text("Found")));

@@ -68,9 +68,7 @@ final class NetworkConnect implements Subcommand.Action {
                 .put("DNSNames", null);
         JsonObject request =
                 JsonObject.empty().put("Container", arguments.operand(1)).put("EndpointConfig", place.map());
-        session.engine()
-                .post(RequestPath.of(Operation.NETWORK_CONNECT, arguments.operand(0)),
-                        request.map());
+        session.engine().post(RequestPath.of(Operation.NETWORK_CONNECT, arguments.operand(0)), request.map());
         return 0;
     }
 

@@ -28,7 +28,8 @@ final class NetworkDisconnect implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         session.engine()
-                .post(RequestPath.of(Operation.NETWORK_DISCONNECT, arguments.operand(0)),
+                .post(
+                        RequestPath.of(Operation.NETWORK_DISCONNECT, arguments.operand(0)),
                         Map.of("Container", arguments.operand(1), "Force", arguments.isOn("force")));
         return 0;
     }

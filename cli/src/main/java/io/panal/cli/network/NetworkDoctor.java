@@ -55,8 +55,8 @@ final class NetworkDoctor implements Subcommand.Action {
                     .post(RequestPath.of(Operation.NETWORK_REPAIR).filters(limit), null);
             print(session, talks ? "Repaired:" : "", format, rows(mended, true));
         }
-        JsonObject found = session.engine()
-                .get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit));
+        JsonObject found =
+                session.engine().get(RequestPath.of(Operation.NETWORK_CHECK).filters(limit));
         List<JsonObject> nodes = found.trees("Nodes");
         List<Map<String, @Nullable Object>> differences = rows(found, false);
         print(session, talks && fix ? "Remaining differences:" : "", format, differences);

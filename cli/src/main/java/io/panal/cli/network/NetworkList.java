@@ -52,8 +52,8 @@ final class NetworkList implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> networks = session.engine()
-                .list(RequestPath.of(Operation.NETWORK_LIST).filters(arguments.filters()));
+        List<JsonObject> networks =
+                session.engine().list(RequestPath.of(Operation.NETWORK_LIST).filters(arguments.filters()));
         networks.sort((one, other) -> Text.NATURAL.compare(one.text("Name"), other.text("Name")));
         boolean shorten = !arguments.isOn("no-trunc");
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();

@@ -34,9 +34,7 @@ final class NetworkPrune implements Subcommand.Action {
             return 0;
         }
         List<String> removed = session.engine()
-                .post(RequestPath.of(Operation.NETWORK_PRUNE)
-                                .filters(arguments.filters()),
-                        null)
+                .post(RequestPath.of(Operation.NETWORK_PRUNE).filters(arguments.filters()), null)
                 .texts("NetworksDeleted");
         if (!removed.isEmpty()) {
             session.out().println("Deleted Networks:\n" + String.join("\n", removed) + "\n");

@@ -2,7 +2,6 @@ package io.panal.cli.node;
 
 import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;

@@ -51,8 +51,8 @@ final class NodeList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
-        List<JsonObject> nodes = session.engine()
-                .list(RequestPath.of(Operation.NODE_LIST).filters(arguments.filters()));
+        List<JsonObject> nodes =
+                session.engine().list(RequestPath.of(Operation.NODE_LIST).filters(arguments.filters()));
         nodes.sort((one, other) ->
                 Text.NATURAL.compare(one.text("Description.Hostname"), other.text("Description.Hostname")));
         JsonObject info =

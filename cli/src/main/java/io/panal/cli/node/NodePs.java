@@ -52,8 +52,8 @@ final class NodePs implements Subcommand.Action {
         if (errors.isEmpty() || !ids.isEmpty()) {
             Map<String, List<String>> filters = arguments.filters();
             filters.put("node", ids);
-            List<JsonObject> tasks = session.engine()
-                    .list(RequestPath.of(Operation.TASK_LIST).filters(filters));
+            List<JsonObject> tasks =
+                    session.engine().list(RequestPath.of(Operation.TASK_LIST).filters(filters));
             // Unlike in `service ps`, docker shortens ids here even if it prints nothing else.
             TaskRows.print(tasks, !arguments.isOn("no-trunc"), arguments, session);
         }

@@ -68,15 +68,15 @@ final class NodeRebalance implements Subcommand.Action {
     }
 
     private static RequestPath path(Operation operation, Arguments arguments) {
-        return RequestPath.of(operation)
-                .with("services", String.join(",", arguments.operands()));
+        return RequestPath.of(operation).with("services", String.join(",", arguments.operands()));
     }
 
     private static String identity(JsonObject rebalance) {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
-    private static List<JsonObject> current(EngineClient engine, RequestPath path, Set<String> over) throws IOException {
+    private static List<JsonObject> current(EngineClient engine, RequestPath path, Set<String> over)
+            throws IOException {
         return engine.list(path).stream()
                 .filter(one -> !over.contains(identity(one)))
                 .toList();

@@ -58,7 +58,8 @@ public final class RegistryCommand implements Subcommand.Action {
 
     private static int open(Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        String keeper = engine.get(Operation.SWARM_INSPECT).strings("Spec.Labels").getOrDefault(LABEL, "");
+        String keeper =
+                engine.get(Operation.SWARM_INSPECT).strings("Spec.Labels").getOrDefault(LABEL, "");
         JsonObject now = keeper.isEmpty() || isGone(engine, keeper)
                 ? keep(engine, engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
                 : engine.get(Operation.REGISTRY);
@@ -96,9 +97,7 @@ public final class RegistryCommand implements Subcommand.Action {
             labels.put(LABEL, keeper);
         }
         JsonObject spec = swarm.tree("Spec").put("Labels", labels);
-        engine.post(RequestPath.of(Operation.SWARM_UPDATE)
-                        .with("version", swarm.number("Version.Index")),
-                spec.map());
+        engine.post(RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")), spec.map());
         return engine.get(RequestPath.of(Operation.REGISTRY).with("keeper", keeper));
     }
 

@@ -56,7 +56,9 @@ public final class RouteCommands {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.engine()
-                    .post(RequestPath.of(Operation.ROUTE_RENEW, arguments.operand(0).replaceAll("^https?://|/.*", "")),
+                    .post(
+                            RequestPath.of(
+                                    Operation.ROUTE_RENEW, arguments.operand(0).replaceAll("^https?://|/.*", "")),
                             null);
             session.out().println("Asked for a new certificate. `panal route ls` shows the result.");
             return 0;
@@ -74,8 +76,7 @@ public final class RouteCommands {
             String count = arguments.text("tail", "100");
             List<String> lines = new ArrayList<>();
             for (JsonObject node : session.engine()
-                    .list(RequestPath.of(Operation.ROUTE_PROXIES)
-                            .with("requests", count))) {
+                    .list(RequestPath.of(Operation.ROUTE_PROXIES).with("requests", count))) {
                 SwarmRoutes.problem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
                 for (String line : node.texts("Requests")) {
                     int end = line.indexOf(' ') + 1;

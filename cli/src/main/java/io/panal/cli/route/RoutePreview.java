@@ -52,8 +52,8 @@ final class RoutePreview implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Map<String, String> labels =
-                RouteSettings.changed(session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
+        Map<String, String> labels = RouteSettings.changed(
+                session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
         labels.put(HttpsSettings.TRAEFIK_LABELS, "true");
         var settings = new HttpsSettings(labels);
         Optional<String> refusal = settings.refusal();

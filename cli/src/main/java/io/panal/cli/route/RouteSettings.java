@@ -61,8 +61,8 @@ final class RouteSettings implements Subcommand.Action {
         Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
         if (!labels.equals(swarm.strings("Spec.Labels"))) {
             session.engine()
-                    .post(RequestPath.of(Operation.SWARM_UPDATE)
-                                    .with("version", swarm.number("Version.Index")),
+                    .post(
+                            RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")),
                             swarm.tree("Spec")
                                     .put("Labels", new TreeMap<String, @Nullable Object>(labels))
                                     .map());

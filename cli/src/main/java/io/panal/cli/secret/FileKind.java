@@ -22,5 +22,4 @@ enum FileKind {
     String title() {
         return title;
     }
-
 }

@@ -4,7 +4,6 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.ObjectRemove;
 import io.panal.cli.command.Subcommand;
 import io.panal.core.access.Operation.Verb;
-import io.panal.core.access.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation.Verb;
-import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

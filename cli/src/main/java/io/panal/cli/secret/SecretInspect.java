@@ -5,11 +5,9 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation.Verb;
-import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -31,8 +29,7 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Inspection.Lookup lookup = reference -> session.engine()
-                .get(Verb.INSPECT.of(kind.word()), reference);
+        Inspection.Lookup lookup = reference -> session.engine().get(Verb.INSPECT.of(kind.word()), reference);
         if (arguments.isOn("pretty") && arguments.has("format")) {
             throw CommandFailure.because("--format is incompatible with human friendly format");
         }

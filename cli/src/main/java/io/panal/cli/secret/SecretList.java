@@ -11,7 +11,6 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation.Verb;
-import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,8 +44,8 @@ record SecretList(FileKind kind) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> objects = session.engine()
-                .list(RequestPath.of(Verb.LIST.of(kind.word())).filters(arguments.filters()));
+        List<JsonObject> objects =
+                session.engine().list(RequestPath.of(Verb.LIST.of(kind.word())).filters(arguments.filters()));
         objects.sort((one, other) -> Text.NATURAL.compare(one.text("Spec.Name"), other.text("Spec.Name")));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject object : objects) {

@@ -6,7 +6,6 @@ import io.panal.cli.shown.FrameReader;
 import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.NameLookups;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
@@ -72,9 +71,8 @@ public final class LogPrefixes {
     /// A task that fails again and again may have left the history since its line was sent.
     private String slot(String task) throws CommandFailure, IOException {
         try {
-            return Long.toString(session.engine()
-                    .get(Operation.TASK_INSPECT, task)
-                    .number("Slot"));
+            return Long.toString(
+                    session.engine().get(Operation.TASK_INSPECT, task).number("Slot"));
         } catch (RefusedException refused) {
             if (refused.status() != 404) {
                 throw refused;

@@ -5,8 +5,8 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.access.Operation.Verb;
 import io.panal.core.access.Operation;
+import io.panal.core.access.Operation.Verb;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,8 +37,7 @@ final class ObjectIds {
     }
 
     static String networkId(EngineClient engine, String name) throws IOException {
-        return engine.get(RequestPath.of(Operation.NETWORK_INSPECT, name)
-                        .with("scope", "swarm"))
+        return engine.get(RequestPath.of(Operation.NETWORK_INSPECT, name).with("scope", "swarm"))
                 .text("Id");
     }
 
@@ -103,7 +102,8 @@ final class ObjectIds {
         if (names.isEmpty()) {
             return references;
         }
-        List<JsonObject> found = engine.list(RequestPath.of(Verb.LIST.of(kind.word)).filters(Map.of("name", names)));
+        List<JsonObject> found =
+                engine.list(RequestPath.of(Verb.LIST.of(kind.word)).filters(Map.of("name", names)));
         for (JsonObject reference : references) {
             String name = reference.text(kind.name);
             JsonObject object = found.stream()

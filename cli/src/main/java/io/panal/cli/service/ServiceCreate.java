@@ -34,8 +34,8 @@ final class ServiceCreate implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Spec spec = spec(arguments, session);
         ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
-        JsonObject created =
-                session.engine().post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), answer.headers());
+        JsonObject created = session.engine()
+                .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), answer.headers());
         List<String> warnings = new ArrayList<>(answer.warnings());
         warnings.addAll(created.texts("Warnings"));
         if (!created.text("Warning").isEmpty()) {

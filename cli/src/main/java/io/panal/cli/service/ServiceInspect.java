@@ -78,7 +78,8 @@ final class ServiceInspect implements Subcommand.Action {
         Inspection.Pretty pretty = service -> {
             for (JsonObject network : service.trees("Spec.TaskTemplate.Networks")) {
                 String target = network.text("Target");
-                RequestPath query = RequestPath.of(Operation.NETWORK_INSPECT, target).with("scope", "swarm");
+                RequestPath query =
+                        RequestPath.of(Operation.NETWORK_INSPECT, target).with("scope", "swarm");
                 networks.put(target, session.engine().get(query).text("Name"));
             }
             return ServicePretty.show(service, networks, session.now());
@@ -88,7 +89,8 @@ final class ServiceInspect implements Subcommand.Action {
 
     private static JsonObject service(Session session, String reference) throws CommandFailure, IOException {
         try {
-            RequestPath query = RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", true);
+            RequestPath query =
+                    RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", true);
             JsonObject service = session.engine().get(query);
             order(service.tree("Spec.TaskTemplate.ContainerSpec"));
             order(service.tree("PreviousSpec.TaskTemplate.ContainerSpec"));

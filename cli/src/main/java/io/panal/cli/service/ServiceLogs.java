@@ -101,8 +101,7 @@ public final class ServiceLogs implements Subcommand.Action {
             }
         }
         try {
-            JsonObject task =
-                    session.engine().get(Operation.TASK_INSPECT, reference);
+            JsonObject task = session.engine().get(Operation.TASK_INSPECT, reference);
             int digits = Long.toString(task.number("Slot")).length();
             return new Source(Operation.TASK_LOGS, task.isTrue("Spec.ContainerSpec.TTY"), digits);
         } catch (RefusedException refused) {

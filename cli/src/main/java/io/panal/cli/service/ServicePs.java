@@ -39,12 +39,10 @@ final class ServicePs implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Map<String, List<String>> filters = arguments.filters();
         List<String> references = arguments.operands();
-        List<JsonObject> byId = session.engine()
-                .list(RequestPath.of(Operation.SERVICE_LIST)
-                        .filters(Map.of("id", references)));
-        List<JsonObject> byName = session.engine()
-                .list(RequestPath.of(Operation.SERVICE_LIST)
-                        .filters(Map.of("name", references)));
+        List<JsonObject> byId =
+                session.engine().list(RequestPath.of(Operation.SERVICE_LIST).filters(Map.of("id", references)));
+        List<JsonObject> byName =
+                session.engine().list(RequestPath.of(Operation.SERVICE_LIST).filters(Map.of("name", references)));
         List<String> ids = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String reference : references) {
@@ -58,8 +56,8 @@ final class ServicePs implements Subcommand.Action {
         if (!ids.isEmpty()) {
             filters.put("service", ids);
             resolveSelf(filters, session);
-            List<JsonObject> tasks = session.engine()
-                    .list(RequestPath.of(Operation.TASK_LIST).filters(filters));
+            List<JsonObject> tasks =
+                    session.engine().list(RequestPath.of(Operation.TASK_LIST).filters(filters));
             TaskRows.print(tasks, arguments, session);
         }
         if (!missing.isEmpty()) {

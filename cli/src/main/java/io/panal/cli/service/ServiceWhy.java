@@ -57,8 +57,7 @@ final class ServiceWhy implements Subcommand.Action {
         new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
         volumes(engine, service.text("Spec.Name")).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
-        ProblemList.concerning(Set.of(service.text("ID")), engine, true)
-                .forEach(session.out()::println);
+        ProblemList.concerning(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(ScalePolicy.MAX)) {
             session.out().print(ScaleReport.of(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
         }
@@ -81,8 +80,11 @@ final class ServiceWhy implements Subcommand.Action {
     }
 
     private static String line(JsonObject volume, String service) {
-// The reason of a task that waits for the volume has said it already.
-boolean isAwaited = volume.trees("Tasks").stream().anyMatch(task -> task.text("Service").equals(service) && task.text("State").equals("pending") && !task.text("Error").isEmpty());
+        // The reason of a task that waits for the volume has said it already.
+        boolean isAwaited = volume.trees("Tasks").stream()
+                .anyMatch(task -> task.text("Service").equals(service)
+                        && task.text("State").equals("pending")
+                        && !task.text("Error").isEmpty());
         var line = new StringBuilder(
                 isAwaited || volume.text("Problem").isEmpty()
                         ? "Volume %s is pinned to %s".formatted(volume.text("Name"), volume.text("Hostname"))

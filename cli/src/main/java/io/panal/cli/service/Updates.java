@@ -21,9 +21,7 @@ final class Updates {
     /// @return the daemon's warnings
     static List<String> send(Session session, RequestPath query, JsonObject service, String headers)
             throws CommandFailure, IOException {
-        return session.engine()
-                .post(query, service.tree("Spec").map(), headers)
-                .texts("Warnings");
+        return session.engine().post(query, service.tree("Spec").map(), headers).texts("Warnings");
     }
 
     static void warn(Session session, List<String> warnings) {

@@ -82,7 +82,7 @@ final class StackImages {
                 BuildContext.write(build, out);
             }
             String target = "/v" + session.engine().version() + target(query, build);
-var answer = EngineClient.checked(connection.send("POST", target, headers, body, -1));
+            var answer = EngineClient.checked(connection.send("POST", target, headers, body, -1));
             show(answer.body(), session);
         }
     }
@@ -112,8 +112,8 @@ var answer = EngineClient.checked(connection.send("POST", target, headers, body,
 
     /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
     private static Registry inspected(EngineClient engine, String name) throws IOException {
-        JsonObject image = engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name)
-                .with("manifests", true));
+        JsonObject image =
+                engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true));
         String digest = image.text("Descriptor.digest");
         if (digest.isEmpty()) {
             throw new IOException("the daemon does not tell its digest: use Panal's, with API 1.48 or later");

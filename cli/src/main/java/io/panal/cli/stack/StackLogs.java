@@ -41,8 +41,8 @@ final class StackLogs implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> services = session.engine()
-                .list(StackPaths.labelled(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
+        List<JsonObject> services =
+                session.engine().list(StackPaths.labelled(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + arguments.operand(0));
         }

@@ -34,8 +34,8 @@ final class StackPs implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
-        List<JsonObject> tasks = session.engine()
-                .list(StackPaths.labelled(Operation.TASK_LIST, stack, arguments.filters()));
+        List<JsonObject> tasks =
+                session.engine().list(StackPaths.labelled(Operation.TASK_LIST, stack, arguments.filters()));
         if (tasks.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }

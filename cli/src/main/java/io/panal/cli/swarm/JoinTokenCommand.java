@@ -4,7 +4,6 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
@@ -56,8 +55,7 @@ final class JoinTokenCommand implements Subcommand.Action {
     ///
     /// @param node the manager with the address for this command
     static void printCommand(Session session, String node, String role) throws CommandFailure, IOException {
-        JsonObject manager =
-                session.engine().get(Operation.NODE_INSPECT, node);
+        JsonObject manager = session.engine().get(Operation.NODE_INSPECT, node);
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         if (manager.has("ManagerStatus")) {
             session.out()

@@ -52,7 +52,8 @@ final class SwarmRestore implements Subcommand.Action {
                 Nodes return by themselves if this one has the address of a former manager. If they are lost,
                 join new ones ('panal swarm join-token worker'), and then run 'panal swarm recover'.
                 """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
-        UnlockKey.print(session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
+        UnlockKey.print(
+                session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
         return 0;
     }
 }

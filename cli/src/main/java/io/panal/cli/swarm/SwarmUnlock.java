@@ -31,7 +31,9 @@ final class SwarmUnlock implements Subcommand.Action {
         }
         String key = StandardStreams.secret(session.in(), session.err(), "Enter unlock key: ");
         session.engine()
-                .post(Operation.SWARM_UNLOCK, JsonObject.empty().put("UnlockKey", key).map());
+                .post(
+                        Operation.SWARM_UNLOCK,
+                        JsonObject.empty().put("UnlockKey", key).map());
         return 0;
     }
 }

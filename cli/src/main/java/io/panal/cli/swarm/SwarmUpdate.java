@@ -49,7 +49,8 @@ final class SwarmUpdate implements Subcommand.Action {
         Settings.send(session.engine(), swarm, Settings.Rotation.NOTHING);
         session.out().println("Swarm updated.");
         if (!wasLocked && swarm.isTrue("Spec.EncryptionConfig.AutoLockManagers")) {
-            UnlockKey.print(session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
+            UnlockKey.print(
+                    session, session.engine().get(Operation.SWARM_UNLOCK_KEY).text("UnlockKey"));
         }
         return 0;
     }

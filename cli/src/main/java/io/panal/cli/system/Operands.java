@@ -3,8 +3,8 @@ package io.panal.cli.system;
 import io.panal.cli.command.Session;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.core.access.Operation.Verb;
 import io.panal.core.access.Operation;
+import io.panal.core.access.Operation.Verb;
 import java.io.IOException;
 import java.util.List;
 

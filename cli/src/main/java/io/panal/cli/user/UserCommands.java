@@ -80,8 +80,8 @@ public final class UserCommands {
                         "Show as whom the swarm knows you, and what you may do",
                         CommandUsage.TABLE_FORMAT,
                         CommandUsage.Arity.NONE),
-                (arguments, session) ->
-                        print(List.of(session.engine().get(Operation.SYSTEM_WHOAMI)), arguments.text("format"), session));
+                (arguments, session) -> print(
+                        List.of(session.engine().get(Operation.SYSTEM_WHOAMI)), arguments.text("format"), session));
     }
 
     private static String options(boolean isUpdate) {
@@ -144,8 +144,7 @@ public final class UserCommands {
                                         "",
                                         CommandUsage.Arity.SOME),
                                 (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
-                                    session.engine()
-                                            .delete(Operation.USER_REMOVE, each);
+                                    session.engine().delete(Operation.USER_REMOVE, each);
                                     session.out().println(each);
                                 }));
                     default -> null;
@@ -164,10 +163,8 @@ public final class UserCommands {
 
     private static int update(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
-        JsonObject user =
-                session.engine().get(Operation.USER_INSPECT, name);
-        RequestPath path =
-                RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
+        JsonObject user = session.engine().get(Operation.USER_INSPECT, name);
+        RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
             List<String> kept = new ArrayList<>(right.in(user.tree("Rights")).texts(right.member()));
@@ -255,9 +252,7 @@ public final class UserCommands {
                         Certificates.fingerprint(Pem.certificates(files.getOrDefault("cert.pem", ""))
                                 .getFirst()));
         JsonObject port = session.engine()
-                .post(RequestPath.of(Operation.USER_OPEN)
-                                .with("host", arguments.text("address")),
-                        null);
+                .post(RequestPath.of(Operation.USER_OPEN).with("host", arguments.text("address")), null);
         files.put("ca.pem", port.text("Certificate"));
         session.engine().post(path, user.map());
         session.out().write(DockerContexts.archive(name, port.text("Host"), files));

@@ -127,8 +127,8 @@ public final class SwarmRecover {
         JsonObject node = engine.get(Operation.NODE_INSPECT, known.text("ID"));
         JsonObject spec = node.tree("Spec").copy();
         change.accept(spec);
-        engine.post(RequestPath.of(Operation.NODE_UPDATE, node.text("ID"))
-                        .with("version", node.number("Version.Index")),
+        engine.post(
+                RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index")),
                 spec.map());
     }
 

@@ -22,8 +22,7 @@ final class VolumeAdopt {
                 "",
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
-            JsonObject found = session.engine()
-                    .get(Operation.VOLUME_COPIES, arguments.operand(0));
+            JsonObject found = session.engine().get(Operation.VOLUME_COPIES, arguments.operand(0));
             var table = new StringBuilder("NODE\tCOPY\tKIND\tLAST WRITTEN\tSIZE\n");
             for (JsonObject copy : found.trees("Copies")) {
                 table.append(String.join(

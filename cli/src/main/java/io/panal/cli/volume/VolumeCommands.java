@@ -81,8 +81,7 @@ public final class VolumeCommands {
                 "",
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
-            session.engine()
-                    .post(RequestPath.of(Operation.VOLUME_CANCEL, arguments.operand(0)), null);
+            session.engine().post(RequestPath.of(Operation.VOLUME_CANCEL, arguments.operand(0)), null);
             session.out().println("Cancelled. Volume %s stays as it was.".formatted(arguments.operand(0)));
             return 0;
         });

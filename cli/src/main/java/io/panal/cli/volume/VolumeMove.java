@@ -29,7 +29,8 @@ final class VolumeMove implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
         String id = session.engine()
-                .post(RequestPath.of(Operation.VOLUME_MOVE, name)
+                .post(
+                        RequestPath.of(Operation.VOLUME_MOVE, name)
                                 .with("node", arguments.operand(1))
                                 .with("force", arguments.isOn("force")),
                         null)

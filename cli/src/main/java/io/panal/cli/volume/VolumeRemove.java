@@ -88,9 +88,7 @@ final class VolumeRemove {
             throw CommandFailure.because("volume %s stays as it was".formatted(name));
         }
         session.engine()
-                .post(RequestPath.of(Operation.VOLUME_FORGET, name)
-                                .with("version", volume.number("Epoch")),
-                        null);
+                .post(RequestPath.of(Operation.VOLUME_FORGET, name).with("version", volume.number("Epoch")), null);
         session.out()
                 .println(
                         volume.text("State").equals("node removed")

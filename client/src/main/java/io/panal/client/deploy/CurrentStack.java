@@ -5,8 +5,8 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.core.access.Operation.Verb;
 import io.panal.core.access.Operation;
+import io.panal.core.access.Operation.Verb;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -28,17 +28,18 @@ record CurrentStack(
 
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
         List<ParallelRequests.Work<List<JsonObject>>> works = new ArrayList<>();
-        works.add(engine -> engine.list(labelled(Operation.SERVICE_LIST, target.stack())
-                .with("insertDefaults", false)));
+        works.add(engine ->
+                engine.list(labelled(Operation.SERVICE_LIST, target.stack()).with("insertDefaults", false)));
         for (ObjectKind kind : ObjectKind.values()) {
-            works.add(
-                    engine -> engine.list(labelled(Verb.LIST.of(kind.word()), target.stack())));
+            works.add(engine -> engine.list(labelled(Verb.LIST.of(kind.word()), target.stack())));
         }
-        List<TargetStack.Outside> others = new ArrayList<>(target.outside());
+        record Named(ObjectKind kind, String name) {}
+List<Named> others = new ArrayList<>();
+target.outside().forEach(other -> others.add(new Named(other.kind(), other.name())));
         for (String network : ofEachNode(target)) {
-            others.add(new TargetStack.Outside(ObjectKind.NETWORK, network, ""));
+            others.add(new Named(ObjectKind.NETWORK, network));
         }
-        for (TargetStack.Outside other : others) {
+        for (Named other : others) {
             works.add(engine -> find(engine, other.kind(), other.name()));
         }
         List<List<JsonObject>> found = requests.all(works);
@@ -55,7 +56,7 @@ record CurrentStack(
             outside.put(kind, new TreeMap<>());
             at++;
         }
-        for (TargetStack.Outside other : others) {
+        for (Named other : others) {
             for (JsonObject object : found.get(at)) {
                 outside.getOrDefault(other.kind(), Map.of()).put(other.name(), object);
             }

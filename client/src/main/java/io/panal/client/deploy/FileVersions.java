@@ -90,7 +90,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         if (!there.containsKey(name)) {
             return new FileVersion.ToMake(name, file, former);
         }
-        String hash = hash(kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
+        String hash = hash(
+                kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
         String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(VERSION_OF, name);

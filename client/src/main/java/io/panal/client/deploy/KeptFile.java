@@ -2,7 +2,6 @@ package io.panal.client.deploy;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;

@@ -24,7 +24,6 @@ public enum ObjectKind {
         return word;
     }
 
-
     /// The content must be smaller.
     int limitBytes() {
         return limitBytes;

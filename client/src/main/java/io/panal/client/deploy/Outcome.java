@@ -3,8 +3,8 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.core.access.Operation.Verb;
 import io.panal.core.access.Operation;
+import io.panal.core.access.Operation.Verb;
 import io.panal.core.model.PortConfig;
 import java.io.IOException;
 import java.util.List;
@@ -24,10 +24,10 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
         RequestPath on(RequestPath path) {
             // The comma keeps an empty list in the request.
             return (target.uses(service).isEmpty()
-                            ? path
-                            : path.with("deployment", deployment)
-                                    .with("companions", String.join(",", target.sharers(service, true)) + ",")
-                                    .with("neighbours", String.join(",", target.sharers(service, false))));
+                    ? path
+                    : path.with("deployment", deployment)
+                            .with("companions", String.join(",", target.sharers(service, true)) + ",")
+                            .with("neighbours", String.join(",", target.sharers(service, false))));
         }
     }
 

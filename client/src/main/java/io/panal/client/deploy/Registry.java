@@ -21,8 +21,7 @@ public record Registry(String digest, List<JsonObject> platforms) {
     /// @return empty when it cannot be found there
     public static Optional<Registry> ask(EngineClient engine, String image, String headers) throws IOException {
         try {
-            JsonObject found =
-                    engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
+            JsonObject found = engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
             return Optional.of(new Registry(found.text("Descriptor.digest"), found.trees("Platforms")));
         } catch (RefusedException _) {
             return Optional.empty();

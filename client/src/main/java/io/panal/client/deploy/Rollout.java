@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
@@ -110,7 +108,6 @@ public final class Rollout {
             }
             return false;
         }
-
     }
 
     private boolean look() throws CommandFailure, IOException {
@@ -187,7 +184,8 @@ public final class Rollout {
     private Seen see() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
-        for (JsonObject service : engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, stack).with("status", true))) {
+        for (JsonObject service :
+                engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, stack).with("status", true))) {
             services.put(service.text("Spec.Name"), service);
             // An interrupted deployment may have begun this update.
             if (isUpdating(service)) {
@@ -195,8 +193,7 @@ public final class Rollout {
             }
         }
         var filters = Map.of("label", List.of(CurrentStack.LABEL + "=" + stack), "_up-to-date", List.of("true"));
-        for (JsonObject task :
-                engine.list(RequestPath.of(Operation.TASK_LIST).filters(filters))) {
+        for (JsonObject task : engine.list(RequestPath.of(Operation.TASK_LIST).filters(filters))) {
             tasks.computeIfAbsent(task.text("ServiceID"), _ -> new ArrayList<>())
                     .add(task);
         }
@@ -323,6 +320,7 @@ public final class Rollout {
                 seen.services().values().stream()
                         .map(service -> service.text("ID"))
                         .collect(Collectors.toSet()),
-                engine, false);
+                engine,
+                false);
     }
 }

@@ -88,12 +88,9 @@ final class RouteExchange {
         String id = update.service().text("ID");
         RequestPath path = RequestPath.of(Operation.SERVICE_UPDATE, id);
         path.with("version", Long.toString(update.service().number("Version.Index")));
-        engine.post(path,
-                update.service().tree("Spec").copy().put("Labels", labels).map());
+        engine.post(
+                path, update.service().tree("Spec").copy().put("Labels", labels).map());
         return new DeploymentStep.Update(
-                engine.get(Operation.SERVICE_INSPECT, id),
-                update.spec(),
-                update.former(),
-                update.wanted());
+                engine.get(Operation.SERVICE_INSPECT, id), update.spec(), update.former(), update.wanted());
     }
 }

@@ -56,18 +56,25 @@ public final class StackDeployment {
     /// @param difference empty if nothing would change
     /// @param kept objects that are no longer in the file, and stay
     /// @param missing refusals that have a place in the file
-    public record Prospect(String difference, List<String> warnings, List<String> kept, List<Problem> missing, List<String> refusals) {}
+    public record Prospect(
+            String difference,
+            List<String> warnings,
+            List<String> kept,
+            List<Problem> missing,
+            List<String> refusals) {}
 
     /// What [#run] would do.
     public Prospect prospect() throws CommandFailure, IOException {
-return prospect(compare());
-}
+        return prospect(compare());
+    }
 
-private Prospect prospect(StackChanges now) {
+    private Prospect prospect(StackChanges now) {
         return new Prospect(
                 Preview.of(now.changes(), now.volumes()),
                 now.warnings(),
-                now.changes().kept(), EarlyRefusals.missing(now.present(), target), now.refusals());
+                now.changes().kept(),
+                EarlyRefusals.missing(now.present(), target),
+                now.refusals());
     }
 
     /// @return names of the services that were created or updated
@@ -91,7 +98,8 @@ private Prospect prospect(StackChanges now) {
     private StackChanges look() throws CommandFailure, IOException {
         StackChanges now = compare();
         List<String> refusals = Stream.concat(
-                        EarlyRefusals.missing(now.present(), target).stream().map(Problem::toString), now.refusals().stream())
+                        EarlyRefusals.missing(now.present(), target).stream().map(Problem::toString),
+                        now.refusals().stream())
                 .toList();
         if (!refusals.isEmpty()) {
             throw CommandFailure.because(String.join("\n", refusals));

@@ -67,12 +67,12 @@ public final class EngineClient implements AutoCloseable {
     }
 
     public JsonObject get(Operation operation) throws IOException {
-return get(RequestPath.of(operation));
-}
+        return get(RequestPath.of(operation));
+    }
 
-public JsonObject get(Operation operation, String object) throws IOException {
-return get(RequestPath.of(operation, object));
-}
+    public JsonObject get(Operation operation, String object) throws IOException {
+        return get(RequestPath.of(operation, object));
+    }
 
     /// Reads one object.
     public JsonObject get(RequestPath path) throws IOException {
@@ -85,8 +85,8 @@ return get(RequestPath.of(operation, object));
     }
 
     public List<JsonObject> list(Operation operation) throws IOException {
-return list(RequestPath.of(operation));
-}
+        return list(RequestPath.of(operation));
+    }
 
     /// Reads a list of objects.
     public List<JsonObject> list(RequestPath path) throws IOException {
@@ -94,8 +94,8 @@ return list(RequestPath.of(operation));
     }
 
     public JsonObject post(Operation operation, @Nullable Object body) throws IOException {
-return post(RequestPath.of(operation), body);
-}
+        return post(RequestPath.of(operation), body);
+    }
 
     /// Sends JSON and reads an object; an empty answer counts as an empty object.
     public JsonObject post(RequestPath path, @Nullable Object body) throws IOException {
@@ -114,22 +114,23 @@ return post(RequestPath.of(operation), body);
     /// Sends JSON and reads a text, such as a node's id.
     public String postText(Operation operation, Object body) throws IOException {
         byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
-        return json(send("POST", RequestPath.of(operation), "Content-Type: application/json\r\n", bytes)) instanceof String text ? text : "";
+        return json(send("POST", RequestPath.of(operation), "Content-Type: application/json\r\n", bytes))
+                        instanceof String text
+                ? text
+                : "";
     }
 
     public void delete(Operation operation) throws IOException {
-delete(RequestPath.of(operation));
-}
+        delete(RequestPath.of(operation));
+    }
 
-public void delete(Operation operation, String object) throws IOException {
-delete(RequestPath.of(operation, object));
-}
+    public void delete(Operation operation, String object) throws IOException {
+        delete(RequestPath.of(operation, object));
+    }
 
     public void delete(RequestPath path) throws IOException {
         send("DELETE", path, "", EMPTY).bytes();
     }
-
-
 
     /// Opens an answer of unlimited length, on its own connection.
     public InputStream stream(RequestPath path) throws IOException {

@@ -25,7 +25,7 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
             RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
-JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
+            JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
             return Optional.of(new ProblemList(
                     answer.text("Scope").equals("swarm"), answer.text("Node.ID"), answer.trees("Problems")));
         } catch (RefusedException refused) {
@@ -47,7 +47,8 @@ JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
     ///
     /// @param services their ids
     /// @param showsTasks whether the caller prints what `panal service why` does
-    public static List<String> concerning(Set<String> services, EngineClient engine, boolean showsTasks) throws IOException {
+    public static List<String> concerning(Set<String> services, EngineClient engine, boolean showsTasks)
+            throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))
                         || List.of("node", "swarm").contains(problem.text("Object.Type")))
@@ -57,8 +58,8 @@ JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
         for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {
             lines.add("Problem: " + problem.text("Cause"));
             if (!showsTasks || !problem.isTrue("RefersToTasks")) {
-lines.add("       > " + problem.text("Cure"));
-}
+                lines.add("       > " + problem.text("Cure"));
+            }
         }
         if (found.size() > PRINTED_MAX) {
             lines.add("`panal doctor` lists %d more.".formatted(found.size() - PRINTED_MAX));

@@ -50,8 +50,8 @@ public final class Convergence {
     }
 
     private boolean look() throws CommandFailure, IOException {
-        JsonObject found = engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service)
-                .with("insertDefaults", false));
+        JsonObject found =
+                engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service).with("insertDefaults", false));
         long period = found.number("Spec.UpdateConfig.Monitor");
         monitor = period == 0 ? monitor : Duration.ofNanos(period);
         ServiceProgress current = progress;

@@ -71,7 +71,8 @@ public record StackEditing(ClientSession session) {
             return new Review(planned.problems(), planned.warnings(), "", List.of(), running.revision());
         }
         List<Note> warnings = new ArrayList<>(planned.warnings());
-        StackDeployment.Prospect prospect = deployment(planned.plan().get(), change).prospect();
+        StackDeployment.Prospect prospect =
+                deployment(planned.plan().get(), change).prospect();
         List<Note> problems = new ArrayList<>(TypedFile.notes(prospect.missing()));
         prospect.refusals().forEach(refusal -> problems.add(new Note(0, refusal)));
         if (!problems.isEmpty()) {

@@ -3,14 +3,12 @@ package io.panal.client.stack;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.access.Operation.Verb;
-import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +34,8 @@ public final class StackRemoval {
             Map<String, List<JsonObject>> found = new HashMap<>();
             boolean any = false;
             for (String kind : ASKED) {
-                List<JsonObject> objects = session.engine()
-                        .list(StackPaths.labelled(Verb.LIST.of(kind), stack, Map.of()));
+                List<JsonObject> objects =
+                        session.engine().list(StackPaths.labelled(Verb.LIST.of(kind), stack, Map.of()));
                 objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
                 any |= !objects.isEmpty();
                 found.put(kind, objects);

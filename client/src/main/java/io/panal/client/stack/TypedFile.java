@@ -21,8 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// A compose file that somebody typed into a browser. Its two texts are all the files and variables that it can reach.
@@ -172,7 +170,6 @@ public record TypedFile(String stack, String text, String variables) {
                 : problem.toString();
         return new Note(isInFile ? problem.place().line() : 0, text.replace(DIRECTORY + "/", ""));
     }
-
 
     /// Says that all paths exist, so that a refusal names the true reason.
     private record NoHost() implements ClientHost {

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The table of the Engine API's routes, each with its right and its object; the name is its action. A route of
 /// the host that is not here is the administrator's. Panal's clients take their paths from here.
@@ -177,8 +176,8 @@ public enum Operation {
 
     static {
         for (Operation operation : values()) {
-BY_ROUTE.put(operation.route, operation);
-}
+            BY_ROUTE.put(operation.route, operation);
+        }
     }
 
     private final String route;

@@ -35,7 +35,6 @@ public record Assignments(
         managers = List.copyOf(managers);
     }
 
-
     Assignments withFiles(UnaryOperator<String> change) {
         return new Assignments(
                 generation,

@@ -22,8 +22,7 @@ public final class LastOrders {
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
         if (former.isPresent()) {
-            OrderChanges changes = OrderChanges.between(former.get(), next)
-                    .withFiles(numbered);
+            OrderChanges changes = OrderChanges.between(former.get(), next).withFiles(numbered);
             return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
         }
         Assignments whole = next.withFiles(numbered);

@@ -95,8 +95,7 @@ public record OrderChanges(
         }
     }
 
-    static OrderChanges between(
-            Assignments former, Assignments next) {
+    static OrderChanges between(Assignments former, Assignments next) {
         List<Overlay> had = former.network().overlays();
         Difference<Overlay, Id<Network>> changed =
                 Difference.between(had, next.network().overlays(), Overlay::id);
@@ -174,7 +173,6 @@ public record OrderChanges(
                 volumes.on(former.volumes(), VolumeOrder::key),
                 lists);
     }
-
 
     private static Map<Id<Network>, Overlay> overlays(Assignments orders) {
         Map<Id<Network>, Overlay> overlays = new TreeMap<>();

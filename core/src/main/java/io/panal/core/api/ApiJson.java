@@ -15,7 +15,6 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Slots;
@@ -64,8 +63,8 @@ public final class ApiJson {
         service.deployment().flatMap(Deployment::author).ifPresent(author -> node.put("UpdatedBy", author.name()));
         service.updateStatus().ifPresent(status -> node.set("UpdateStatus", without("IsHeld", status)));
         if (service.isStopped()) {
- node.put("Stopped", true);
-}
+            node.put("Stopped", true);
+        }
         service.jobStatus().ifPresent(status -> {
             ObjectNode job = node.putObject("JobStatus");
             job.set("JobIteration", iteration(status.jobIteration()));
@@ -92,7 +91,8 @@ public final class ApiJson {
         node.put(
                 "CompletedTasks",
                 service.jobStatus().map(job -> completed(view, service, job)).orElse(0L));
-        if (count.live() > count.running() || service.updateStatus().filter(Service.UpdateStatus::isHeld).isPresent()) {
+        if (count.live() > count.running()
+                || service.updateStatus().filter(Service.UpdateStatus::isHeld).isPresent()) {
             Dependencies.awaited(service, view).ifPresent(awaited -> node.put("WaitsFor", awaited.service()));
         }
         return node;
@@ -158,8 +158,8 @@ public final class ApiJson {
         node.putObject("Labels");
         view.revisions()
                 .find(task.origin().revision())
-                .ifPresent(revision ->
-                        node.set("Spec", shared.computeIfAbsent(revision.id(), _ -> without("Runtime", revision.spec()))));
+                .ifPresent(revision -> node.set(
+                        "Spec", shared.computeIfAbsent(revision.id(), _ -> without("Runtime", revision.spec()))));
         node.put("ServiceID", task.serviceId().value());
         if (task.origin().slot() > 0) {
             node.put("Slot", task.origin().slot());

@@ -28,8 +28,8 @@ public final class ApiRefusal extends RuntimeException {
     }
 
     String reason() {
-return reason;
-}
+        return reason;
+    }
 
     /// The HTTP status.
     public int status() {

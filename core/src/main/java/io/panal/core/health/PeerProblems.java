@@ -1,11 +1,10 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -52,8 +51,7 @@ final class PeerProblems {
             links.keySet().removeIf(blamed::contains);
             if (!links.isEmpty() || ownCause(node).isPresent()) {
                 blamed.add(node.id());
-                found.put(
-                        Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view)));
+                found.put(Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view)));
             }
         }
         return found;

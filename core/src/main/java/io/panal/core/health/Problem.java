@@ -1,9 +1,9 @@
 package io.panal.core.health;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import java.time.Instant;
@@ -27,7 +27,8 @@ public record Problem(
         Instant since,
         String cause,
         String cure,
-        String follows, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
+        String follows,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
     /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
     /// @param id of a route, its service's
     public record Subject(String type, String id, String name) {
@@ -66,7 +67,9 @@ public record Problem(
                 object,
                 what.since().truncatedTo(ChronoUnit.SECONDS),
                 what.cause(),
-                what.cure(), "", false);
+                what.cure(),
+                "",
+                false);
     }
 
     /// A node's own condition, whose cause lacks its name.
@@ -78,9 +81,9 @@ public record Problem(
         return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
     }
 
-Problem referringToTasks() {
-return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
-}
+    Problem referringToTasks() {
+        return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
+    }
 
     Problem following(Optional<Node> node) {
         return new Problem(
@@ -91,6 +94,7 @@ return new Problem(id, kind, severity, object, since, cause, cure, follows, true
                 since,
                 cause,
                 cure,
-                node.map(own -> own.id().value()).orElse(""), refersToTasks);
+                node.map(own -> own.id().value()).orElse(""),
+                refersToTasks);
     }
 }

@@ -77,8 +77,7 @@ public final class Problems {
     /// Why nodes are cut off from the data path, by their ids.
     public static Map<String, String> cutOff(View view) {
         Map<String, String> causes = new TreeMap<>();
-        PeerProblems.of(view)
-                .forEach((node, condition) -> causes.put(node.id(), condition.cause()));
+        PeerProblems.of(view).forEach((node, condition) -> causes.put(node.id(), condition.cause()));
         return causes;
     }
 

@@ -2,9 +2,9 @@ package io.panal.core.health;
 
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Node;
 import io.panal.core.model.ScalePolicy;
@@ -14,8 +14,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -161,8 +161,11 @@ final class ServiceProblems {
                 + (error.isEmpty() ? "" : ": " + error);
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
         Instant since = first.status().timestamp();
-String cure = "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
-return (isOutOfMemory ? found(service, since, cause, cure) : ofTasks(service, since, cause, "shows the last output"))
+        String cure =
+                "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
+        return (isOutOfMemory
+                        ? found(service, since, cause, cure)
+                        : ofTasks(service, since, cause, "shows the last output"))
                 .map(problem -> problem.following(last.flatMap(this::culprit)));
     }
 
@@ -224,16 +227,10 @@ return (isOutOfMemory ? found(service, since, cause, cure) : ofTasks(service, si
         Optional<Node> lost = missed.stream()
                 .filter(_ -> !head.isAssigned())
                 .filter(node -> volumes.isEmpty()
-                        ? status.is(Reason.NO_SUITABLE_NODE)
-                                && fits(service, node)
-                                && isLargeEnough(service, node)
+                        ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
-        return ofTasks(
-                        service,
-                        since,
-                        "a task " + awaited(head, volumes),
-                        "has the reason of each task and node")
+        return ofTasks(service, since, "a task " + awaited(head, volumes), "has the reason of each task and node")
                 .map(problem -> problem.following(culprit(head).or(() -> lost)));
     }
 
@@ -241,7 +238,8 @@ return (isOutOfMemory ? found(service, since, cause, cure) : ofTasks(service, si
     private static String unplaced(TaskStatus status, List<Volume> volumes) {
         List<String> places = volumes.stream()
                 .filter(volume -> volume.owner().isPresent())
-                .map(volume -> "volume %s is on %s".formatted(volume.name(), volume.home().hostname()))
+                .map(volume -> "volume %s is on %s"
+                        .formatted(volume.name(), volume.home().hostname()))
                 .toList();
         if (status.is(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
             return Problems.some(places) + ", where the task cannot start now";
@@ -362,8 +360,8 @@ return (isOutOfMemory ? found(service, since, cause, cure) : ofTasks(service, si
     }
 
     private Optional<Problem> ofTasks(Service service, Instant stamp, String cause, String shown) {
-return found(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::referringToTasks);
-}
+        return found(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::referringToTasks);
+    }
 
     /// @param cure a format for the service's name
     private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {

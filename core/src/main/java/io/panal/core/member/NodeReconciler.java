@@ -160,7 +160,6 @@ public final class NodeReconciler {
         };
     }
 
-
     private Next certificate(Instant now) {
         if (!keys.validity().includes(now)) {
             // No manager accepts it, whether it has expired or comes from a clock that was ahead.

@@ -1,6 +1,5 @@
 package io.panal.core.model;
 
-
 /// The keys with which the swarm gets [Certificate]s. The state has one such object from the first route on.
 ///
 /// @param rootCertificate PEM of the authority for private names; it has nothing to do with that of the nodes

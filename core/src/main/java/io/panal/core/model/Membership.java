@@ -86,8 +86,7 @@ public record Membership(
     ///
     /// @param generation of the leader's log
     /// @param dismissed the node erases this log. That is committed and final, so even a deposed leader may say it
-    public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {
-    }
+    public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {}
 
     public boolean hasVote() {
         return phase == Phase.VOTER || member.isPresent();

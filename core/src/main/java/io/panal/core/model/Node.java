@@ -108,10 +108,10 @@ public record Node(
     }
 
     public Node heard(State state, String message) {
-return heard(state, Reason.OTHER, message);
-}
+        return heard(state, Reason.OTHER, message);
+    }
 
-public Node heard(State state, Reason reason, String message) {
+    public Node heard(State state, Reason reason, String message) {
         return new Node(
                 id,
                 meta,

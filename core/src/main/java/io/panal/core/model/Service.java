@@ -1,8 +1,8 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Instant;
 import java.util.List;
@@ -298,9 +298,13 @@ public record Service(
     /// @param isHeld whether it waits for another service, which `message` then names; clients do not see it
     @JsonInclude(Include.NON_EMPTY)
     public record UpdateStatus(
-            UpdateState state, Optional<Instant> startedAt, Optional<Instant> completedAt, String message, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isHeld) {
+            UpdateState state,
+            Optional<Instant> startedAt,
+            Optional<Instant> completedAt,
+            String message,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isHeld) {
         public UpdateStatus(
-            UpdateState state, Optional<Instant> startedAt, Optional<Instant> completedAt, String message) {
+                UpdateState state, Optional<Instant> startedAt, Optional<Instant> completedAt, String message) {
             this(state, startedAt, completedAt, message, false);
         }
     }

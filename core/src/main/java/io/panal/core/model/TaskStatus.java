@@ -37,7 +37,9 @@ public record TaskStatus(
                 case String _ when error.startsWith("no suitable node") -> NO_SUITABLE_NODE;
                 case String _ when error.startsWith("waits for ") -> DEPENDENCY;
                 case String _ when error.startsWith("out of memory") -> OUT_OF_MEMORY;
-                case String _ when error.startsWith("volume ") -> error.contains(" has a writer, ") ? VOLUME_IN_USE : VOLUME_UNAVAILABLE;
+                case String _
+                when error.startsWith("volume ") ->
+                    error.contains(" has a writer, ") ? VOLUME_IN_USE : VOLUME_UNAVAILABLE;
                 default -> OTHER;
             };
         }

@@ -58,8 +58,7 @@ public final class Functions {
 
     public static @Nullable Object one(String name, List<@Nullable Object> arguments) {
         if (arguments.size() != 1) {
-            throw TemplateFailure.at(name, "wrong number of args for " + name
-                    + ": want 1 got " + arguments.size());
+            throw TemplateFailure.at(name, "wrong number of args for " + name + ": want 1 got " + arguments.size());
         }
         return arguments.getFirst();
     }

@@ -243,7 +243,8 @@ final class Run {
         if (holder == null || holder == Missing.VALUE) {
             throw TemplateFailure.at(expression(chain), "nil pointer evaluating interface {}." + name);
         }
-        throw TemplateFailure.at(expression(chain), "can't evaluate field " + name + " in type " + GoText.typeOf(holder));
+        throw TemplateFailure.at(
+                expression(chain), "can't evaluate field " + name + " in type " + GoText.typeOf(holder));
     }
 
     private static String expression(List<String> chain) {

@@ -10,7 +10,7 @@ public final class TemplateFailure extends RuntimeException {
     private TemplateFailure(String message, boolean reading, String expression) {
         super(message, null, false, false);
         this.reading = reading;
-this.expression = expression;
+        this.expression = expression;
     }
 
     static TemplateFailure unreadable(String message) {

@@ -29,7 +29,6 @@ class LastOrdersTest {
     private final LastOrders manager = new LastOrders();
     private final LastOrders node = new LastOrders();
 
-
     private static Downward carried(Downward word) {
         return Codec.BINARY.read(Codec.BINARY.write(word), Downward.class);
     }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class ReportTest {
     @Test
     void aNodeCannotSendCommandsToAUsersTerminal() {
-        TaskStatus status =
-                TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started").because(TaskStatus.Reason.OTHER, "no\u001b[1m\nroom");
+        TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started")
+                .because(TaskStatus.Reason.OTHER, "no\u001b[1m\nroom");
 
         assertThat(new Report(new Id<>("task"), status).status().err()).isEqualTo("no?[1m\nroom");
     }

@@ -103,7 +103,10 @@ final class FakeNode {
     }
 
     void crashTask(Id<Task> task, Instant now) {
-        tasks.put(task, TaskStatus.of(now, TaskState.FAILED, "started").because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)"));
+        tasks.put(
+                task,
+                TaskStatus.of(now, TaskState.FAILED, "started")
+                        .because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)"));
     }
 
     long running() {

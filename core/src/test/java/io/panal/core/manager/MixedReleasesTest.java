@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Since;
 import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -39,7 +38,6 @@ class MixedReleasesTest {
                 .toList();
         return View.EMPTY.after(new Batch(Instant.EPOCH, nodes));
     }
-
 
     @Test
     void whatANodeWouldReadPastIsRefusedUntilItIsUpgraded() {

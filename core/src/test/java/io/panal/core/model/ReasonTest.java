@@ -35,8 +35,13 @@ class ReasonTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"the node left the swarm, LEFT", "its certificate expired at 2026-01-01T00:00:00Z, CERTIFICATE_EXPIRED", "heartbeat failure, OTHER"})
+    @CsvSource({
+        "the node left the swarm, LEFT",
+        "its certificate expired at 2026-01-01T00:00:00Z, CERTIFICATE_EXPIRED",
+        "heartbeat failure, OTHER"
+    })
     void aNodeOfThePreviousReleaseGetsItsKindWhenItIsRead(String message, Node.Reason kind) {
-        assertThat(stored(Map.of("Message", message), Node.Status.class).reason()).contains(kind);
+        assertThat(stored(Map.of("Message", message), Node.Status.class).reason())
+                .contains(kind);
     }
 }

@@ -60,7 +60,8 @@ final class RegistryTransport implements AutoCloseable {
             response.body().close();
             now = redirected(first, WebAddresses.resolve(now.uri(), elsewhere));
         }
-        throw RegistryException.refused("stopped after %d redirects".formatted(MOST_REDIRECTS)).toldWith(told(first));
+        throw RegistryException.refused("stopped after %d redirects".formatted(MOST_REDIRECTS))
+                .toldWith(told(first));
     }
 
     /// Sends a request with a large body; `beat` contains the time in nanoseconds at which its source was last

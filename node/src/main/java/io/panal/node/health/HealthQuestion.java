@@ -47,7 +47,8 @@ sealed interface HealthQuestion {
             case ListProblems _ -> read(leader.ask(new byte[0]));
             case TestReceiver(String name) -> read(leader.ask(name.getBytes(UTF_8)));
             case ShowScaling(Id<Service> service) ->
-                leader.ask(("/" + service).getBytes(UTF_8)).map(json -> new Reply(List.of(), new String(json, UTF_8), ""));
+                leader.ask(("/" + service).getBytes(UTF_8))
+                        .map(json -> new Reply(List.of(), new String(json, UTF_8), ""));
         };
     }
 
@@ -67,7 +68,9 @@ sealed interface HealthQuestion {
         } catch (Codec.Malformed _) {
             String text = new String(request, UTF_8);
             if (text.startsWith("/")) {
-                return leader.apply(new ShowScaling(new Id<>(text.substring(1)))).scaling().getBytes(UTF_8);
+                return leader.apply(new ShowScaling(new Id<>(text.substring(1))))
+                        .scaling()
+                        .getBytes(UTF_8);
             }
             question = text.isEmpty() ? new ListProblems() : new TestReceiver(text);
         }

@@ -28,7 +28,6 @@ final class LeaderHealth {
     /// A quicker list is always made again.
     private static final Duration COSTLY = Duration.ofMillis(200);
 
-
     private record Duty(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;

@@ -12,8 +12,8 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
@@ -174,7 +174,9 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER); !end.isOver(); Thread.sleep(100)) {
             try {
-                return new HealthQuestion.ListProblems().askOf(request -> role.askLeader(request, end.left())).map(HealthQuestion.Reply::problems);
+                return new HealthQuestion.ListProblems()
+                        .askOf(request -> role.askLeader(request, end.left()))
+                        .map(HealthQuestion.Reply::problems);
             } catch (IOException lost) {
                 LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
             }
@@ -240,22 +242,28 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
-        return askLeader(new HealthQuestion.ShowScaling(service), LEADER).scaling().getBytes(StandardCharsets.UTF_8);
+        return askLeader(new HealthQuestion.ShowScaling(service), LEADER)
+                .scaling()
+                .getBytes(StandardCharsets.UTF_8);
     }
 
-    private HealthQuestion.Reply askLeader(HealthQuestion question, Duration timeout) throws IOException, InterruptedException {
+    private HealthQuestion.Reply askLeader(HealthQuestion question, Duration timeout)
+            throws IOException, InterruptedException {
         SwarmNode node = running.orElseThrow().node();
         View _ = node.view();
         Optional<ManagerRole> role = node.manager();
-        Optional<HealthQuestion.Reply> given = role.isEmpty() ? Optional.empty() : question.askOf(request -> role.get().askLeader(request, timeout));
+        Optional<HealthQuestion.Reply> given = role.isEmpty()
+                ? Optional.empty()
+                : question.askOf(request -> role.get().askLeader(request, timeout));
         return given.orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
     }
 
     @Override
     public void testAlert(String receiver) throws IOException, InterruptedException {
-        String error = askLeader(new HealthQuestion.TestReceiver(receiver), TEST).error();
-if (!error.isEmpty()) {
-throw new HttpRefusal(502, error);
+        String error =
+                askLeader(new HealthQuestion.TestReceiver(receiver), TEST).error();
+        if (!error.isEmpty()) {
+            throw new HttpRefusal(502, error);
         }
     }
 

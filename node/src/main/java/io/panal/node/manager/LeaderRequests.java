@@ -107,7 +107,8 @@ final class LeaderRequests {
     }
 
     private static byte[] request(Optional<Command> command) {
-        return command.map(given -> request(ManagerCalls.COMMAND, Codec.BINARY.write(given))).orElse(new byte[] {ManagerCalls.VERSION});
+        return command.map(given -> request(ManagerCalls.COMMAND, Codec.BINARY.write(given)))
+                .orElse(new byte[] {ManagerCalls.VERSION});
     }
 
     private static byte[] request(byte kind, byte[] content) {

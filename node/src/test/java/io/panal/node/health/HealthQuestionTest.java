@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HealthQuestionTest {
-    private static final List<Problem> PROBLEMS = Problems.ofNode(Problem.Subject.SWARM, List.of(Condition.warning(Condition.Kind.DISK, "full", "free it")));
+    private static final List<Problem> PROBLEMS =
+            Problems.ofNode(Problem.Subject.SWARM, List.of(Condition.warning(Condition.Kind.DISK, "full", "free it")));
 
     /// That of release 0.2.0.
     record PreviousReply(boolean isUnderstood, List<Problem> problems, String error) {}
@@ -29,7 +30,10 @@ class HealthQuestionTest {
         if (text.startsWith("/")) {
             return ("scaling of " + text.substring(1)).getBytes(UTF_8);
         }
-        return Codec.BINARY.write(text.isEmpty() ? new PreviousReply(true, PROBLEMS, "") : new PreviousReply(true, List.of(), "no " + text));
+        return Codec.BINARY.write(
+                text.isEmpty()
+                        ? new PreviousReply(true, PROBLEMS, "")
+                        : new PreviousReply(true, List.of(), "no " + text));
     }
 
     private static byte[] leader(byte[] request) {
@@ -45,7 +49,8 @@ class HealthQuestionTest {
     void aLeaderOfEitherReleaseAnswersEachQuestion(boolean isPrevious) throws Exception {
         HealthQuestion.Leader leader = request -> Optional.of(isPrevious ? previousLeader(request) : leader(request));
         assertThat(new ListProblems().askOf(leader).map(Reply::problems)).contains(PROBLEMS);
-        assertThat(new ShowScaling(new Id<>("web")).askOf(leader).map(Reply::scaling)).contains("scaling of web");
+        assertThat(new ShowScaling(new Id<>("web")).askOf(leader).map(Reply::scaling))
+                .contains("scaling of web");
         assertThat(new TestReceiver("ops").askOf(leader).map(Reply::error)).contains("no ops");
     }
 
@@ -60,6 +65,9 @@ class HealthQuestionTest {
 
     @Test
     void aReceiversNameAsksNoOtherQuestion() throws Exception {
-        assertThat(new TestReceiver("/web").askOf(request -> Optional.of(leader(request))).map(Reply::error)).contains("no /web");
+        assertThat(new TestReceiver("/web")
+                        .askOf(request -> Optional.of(leader(request)))
+                        .map(Reply::error))
+                .contains("no /web");
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogStream;
-import io.panal.core.codec.Codec;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import java.io.ByteArrayOutputStream;
@@ -27,7 +26,8 @@ class SwarmLogsTest {
     @ParameterizedTest(name = "{0} bytes, second {1}")
     @CsvSource({"9, 0", "100000, 0", "20, 9223372036854775807", "20, -9223372036854775807"})
     void aMalformedLineFailsTheLog(int bytes, long second) {
-        ByteBuffer line = ByteBuffer.allocate(5 + bytes).put(0, (byte) 2).putInt(1, bytes).putLong(6, second);
+        ByteBuffer line =
+                ByteBuffer.allocate(5 + bytes).put(0, (byte) 2).putInt(1, bytes).putLong(6, second);
 
         assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(line, (_, _, _) -> {}));
     }
@@ -77,8 +77,6 @@ class SwarmLogsTest {
         }
         assertThat(out.toString(UTF_8)).isEqualTo("asdf=a+b,task=true,zone=1 line");
     }
-
-
 
     private record Sent(List<byte[]> messages) implements ByteStream {
         @Override

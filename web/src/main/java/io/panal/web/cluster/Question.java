@@ -29,18 +29,18 @@ sealed interface Question {
     }
 
     default RequestPath path() {
-        RequestPath list = RequestPath.of(switch (part()) {
-case NODES -> Operation.NODE_LIST;
-case SERVICES -> Operation.SERVICE_LIST;
-case TASKS -> Operation.TASK_LIST;
-case NETWORKS -> Operation.NETWORK_LIST;
-});
+        RequestPath list = RequestPath.of(
+                switch (part()) {
+                    case NODES -> Operation.NODE_LIST;
+                    case SERVICES -> Operation.SERVICE_LIST;
+                    case TASKS -> Operation.TASK_LIST;
+                    case NETWORKS -> Operation.NETWORK_LIST;
+                });
         return switch (this) {
             case All _ -> list;
             case OfServices(PicturePart part, Set<String> services) ->
                 list.filters(Map.of(part == PicturePart.TASKS ? "service" : "id", services));
-            case ManagerNodes _ ->
-                list.filters(Map.of("role", List.of("manager")));
+            case ManagerNodes _ -> list.filters(Map.of("role", List.of("manager")));
         };
     }
 }

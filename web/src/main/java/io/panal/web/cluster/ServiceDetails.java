@@ -26,7 +26,8 @@ public final class ServiceDetails {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             List<JsonObject> tasks =
                     found(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
-            DownNodes down = DownNodes.of(Drawing.nodes(engine.list(Operation.NODE_LIST)).values());
+            DownNodes down =
+                    DownNodes.of(Drawing.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
                     .map(ListedTask::of)
                     .sorted(ListedTask.NEWEST_FIRST)

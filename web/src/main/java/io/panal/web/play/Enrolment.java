@@ -106,7 +106,10 @@ final class Enrolment {
     }
 
     private String standing(MachineName machine) throws IOException {
-        return engines.ask(machine, Engines.SLOW, engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
+        return engines.ask(
+                machine,
+                Engines.SLOW,
+                engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
     }
 
     /// Sets the labels of a machine's node.
@@ -115,7 +118,9 @@ final class Enrolment {
             JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
             JsonObject spec = node.tree("Spec").put("Labels", labels);
             return engine.post(
-                    RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index")), spec.map());
+                    RequestPath.of(Operation.NODE_UPDATE, node.text("ID"))
+                            .with("version", node.number("Version.Index")),
+                    spec.map());
         });
     }
 
@@ -144,7 +149,8 @@ final class Enrolment {
             if (node.text("Spec.Role").equals("manager")) {
                 JsonObject spec = node.tree("Spec").put("Role", "worker");
                 engine.post(
-                        RequestPath.of(Operation.NODE_UPDATE, node.text("ID")).with("version", node.number("Version.Index")),
+                        RequestPath.of(Operation.NODE_UPDATE, node.text("ID"))
+                                .with("version", node.number("Version.Index")),
                         spec.map());
             }
             engine.delete(RequestPath.of(Operation.NODE_REMOVE, node.text("ID")).with("force", true));

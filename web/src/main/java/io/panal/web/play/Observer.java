@@ -4,8 +4,8 @@ import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -114,7 +114,8 @@ final class Observer {
     private Set<Integer> published(MachineName name) {
         var ports = new TreeSet<Integer>();
         try {
-            for (JsonObject container : engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.CONTAINER_LIST))) {
+            for (JsonObject container :
+                    engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.CONTAINER_LIST))) {
                 addPorts(container.trees("Ports"), "PublicPort", ports);
             }
         } catch (IOException silent) {

@@ -14,8 +14,8 @@ import io.panal.web.play.SessionView.Load;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.System.Logger.Level;
 import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -117,7 +117,8 @@ public final class PlaySession {
         if (container.isEmpty() || !task.text("Status.State").equals("running")) {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
-        JsonObject node = engines.ask(manager(), Engines.QUICK, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
+        JsonObject node = engines.ask(
+                manager(), Engines.QUICK, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
         return new Place(machine(node.text("Description.Hostname")), container);
     }
 

@@ -36,8 +36,7 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
     private void pass(Call call, RequestPath path) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonRecords.respond(
-                    call.exchange(), 200, engine.get(path).map());
+            JsonRecords.respond(call.exchange(), 200, engine.get(path).map());
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));

@@ -120,7 +120,10 @@ class ServiceHealthTest {
         if (words[1].equals("schedule")) {
             service.make("Spec.Labels").put("io.panal.schedule", "{}");
         } else if (List.of("scaled", "stopped").contains(words[1])) {
-            service.make("Spec.Labels").put("io.panal.scale.min", "0").put("io.panal.scale.max", "2").put("io.panal.scale.requests", "5");
+            service.make("Spec.Labels")
+                    .put("io.panal.scale.min", "0")
+                    .put("io.panal.scale.max", "2")
+                    .put("io.panal.scale.requests", "5");
             service.put("Stopped", words[1].equals("stopped"));
         } else {
             service.make("UpdateStatus").put("State", words[1]);

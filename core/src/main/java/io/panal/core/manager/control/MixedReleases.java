@@ -1,13 +1,9 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
-import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Node;
-import io.panal.core.model.Route;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.route.Routes;
 import io.panal.core.store.View;
-import java.util.List;
 import java.util.Optional;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
@@ -38,7 +34,6 @@ public final class MixedReleases {
             default -> Optional.empty();
         };
     }
-
 
     private static String release(Node node) {
         return node.description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);

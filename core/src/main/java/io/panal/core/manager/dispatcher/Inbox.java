@@ -197,7 +197,7 @@ final class Inbox {
                         TaskState.FAILED,
                         "started",
                         news.message(),
-Optional.of(TaskStatus.Reason.OTHER),
+                        Optional.of(TaskStatus.Reason.OTHER),
                         news.containerStatus(),
                         news.portStatus())
                 : news;

@@ -2,8 +2,8 @@ package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
-import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service;
+import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.ServiceExtensions.Dependency;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
@@ -50,15 +50,17 @@ public final class Dependencies {
         for (Task task : turn.waiting()) {
             Optional<String> reason = task.status().state() != TaskState.PENDING
                     ? Optional.empty()
-                    : reasons.computeIfAbsent(task.origin(), origin -> awaited(origin, view).map(Awaited::sentence))
+                    : reasons.computeIfAbsent(
+                                    task.origin(),
+                                    origin -> awaited(origin, view).map(Awaited::sentence))
                             .or(() -> preparation.awaited(task));
             reason.ifPresent(why -> {
                 held.add(task.id());
                 if (!task.status().err().equals(why)
                         && VolumeWriters.awaited(task, view).isEmpty()
                         && turn.takes(task)) {
-                    turn.put(task.waitingBecause(Reason.DEPENDENCY, 
-                            why, isTold(task) ? task.status().timestamp() : turn.now()));
+                    turn.put(task.waitingBecause(
+                            Reason.DEPENDENCY, why, isTold(task) ? task.status().timestamp() : turn.now()));
                 }
             });
         }
@@ -69,7 +71,6 @@ public final class Dependencies {
     static boolean isTold(Task task) {
         return task.status().is(Reason.DEPENDENCY);
     }
-
 
     /// What new tasks of the service would wait for.
     public static Optional<Awaited> awaited(Service service, View view) {

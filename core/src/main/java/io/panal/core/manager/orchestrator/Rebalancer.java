@@ -100,7 +100,9 @@ public final class Rebalancer {
                 .isPresent()) {
             return Optional.of("its update has not completed");
         }
-        return Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence).map(why -> "new tasks would not start: " + why);
+        return Dependencies.awaited(service, view)
+                .map(Dependencies.Awaited::sentence)
+                .map(why -> "new tasks would not start: " + why);
     }
 
     /// Begins the moves of [#propose].
@@ -149,7 +151,9 @@ public final class Rebalancer {
                                 task.status().err().isEmpty()
                                         ? task.status().message()
                                         : task.status().err()))
-                .or(() -> left.isEmpty() ? Optional.empty() : Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence));
+                .or(() -> left.isEmpty()
+                        ? Optional.empty()
+                        : Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence));
         if (failure.isPresent() || (left.isEmpty() && updater.busy(tried, monitor) == 0)) {
             end(
                     slots,

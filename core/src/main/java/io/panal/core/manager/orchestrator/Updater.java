@@ -316,8 +316,8 @@ final class Updater {
         Optional<String> awaited = Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence);
         String said = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
         if (!said.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
-            plan.put(
-                    service.updating(new UpdateStatus(status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
+            plan.put(service.updating(new UpdateStatus(
+                    status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
         }
         awaited.ifPresent(_ -> plan.askAt(turn.now().plus(LOOK_AGAIN)));
         return awaited.isPresent();

@@ -1,6 +1,5 @@
 package io.panal.core.manager.scheduler;
 
-import io.panal.core.model.TaskStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
