@@ -4,16 +4,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.panal.kernel.system.BlockInput;
 import io.panal.kernel.time.Pace;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Passes bytes from the event loop to a blocking reader. Pauses the socket while too much is waiting.
-final class InboundBytes extends InputStream {
+final class InboundBytes extends BlockInput {
     private static final int TRUSTED_BYTES = 1 << 20;
     private static final int STRANGERS_BYTES = 1 << 17;
     /// A client that sends single bytes fills the memory with their buffers.
@@ -111,12 +111,6 @@ final class InboundBytes extends InputStream {
     @Override
     public synchronized int available() {
         return (int) Math.min(Integer.MAX_VALUE, waitingBytes);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -12,16 +12,16 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import io.panal.kernel.system.BlockInput;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The response of a server that is not trusted, read in limited memory. The stream is its body, or what follows an
 /// upgrade; reading fails if the body is malformed or incomplete.
-public final class ParsedResponse extends InputStream {
+public final class ParsedResponse extends BlockInput {
     private static final int HEAD_BYTES = 16 << 10;
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -109,12 +109,6 @@ public final class ParsedResponse extends InputStream {
         int count = Math.min(length, waiting.remaining());
         waiting.get(target, offset, count);
         return count;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     /// Counts the next chunk too: a log has one for each line, and a relay flushes whenever nothing is available.

@@ -16,6 +16,7 @@ import io.panal.client.engine.Response;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.compose.tree.Place;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -185,7 +186,7 @@ final class StackClient {
         }
 
         StackText others(ObjectKind kind, String name) {
-            outside.add(new TargetStack.Outside(kind, name, "compose.yaml:7:3"));
+            outside.add(new TargetStack.Outside(kind, name, new Place("compose.yaml", 7, 3)));
             return this;
         }
 

@@ -2,23 +2,18 @@ package io.panal.builder.buildkit;
 
 import com.google.protobuf.ByteString;
 import io.panal.buildkit.files.BytesMessage;
+import io.panal.kernel.system.BlockOutput;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 
 /// Sends a file's bytes to the client in pieces.
-final class SentBytes extends OutputStream {
+final class SentBytes extends BlockOutput {
     static final int PIECE_BYTES = 1 << 16;
 
     private final BlockingStream<BytesMessage, BytesMessage> client;
 
     SentBytes(BlockingStream<BytesMessage, BytesMessage> client) {
         this.client = client;
-    }
-
-    @Override
-    public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
     }
 
     @Override

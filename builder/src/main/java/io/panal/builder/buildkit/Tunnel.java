@@ -5,10 +5,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.panal.buildkit.control.BytesMessage;
 import io.panal.http.Duplex;
+import io.panal.kernel.system.BlockInput;
+import io.panal.kernel.system.BlockOutput;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -55,15 +55,9 @@ final class Tunnel implements StreamObserver<BytesMessage> {
         arrived.add(Optional.empty());
     }
 
-    private final class Input extends InputStream {
+    private final class Input extends BlockInput {
         private ByteString current = ByteString.EMPTY;
         private boolean ended;
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
 
         @Override
         public int read(byte[] target, int start, int length) throws IOException {
@@ -92,16 +86,11 @@ final class Tunnel implements StreamObserver<BytesMessage> {
         }
     }
 
-    private static final class Output extends OutputStream {
+    private static final class Output extends BlockOutput {
         private final BlockingCalls.ClientStream<BytesMessage> client;
 
         Output(BlockingCalls.ClientStream<BytesMessage> client) {
             this.client = client;
-        }
-
-        @Override
-        public void write(int one) throws IOException {
-            write(new byte[] {(byte) one}, 0, 1);
         }
 
         @Override

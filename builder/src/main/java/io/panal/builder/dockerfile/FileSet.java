@@ -5,6 +5,7 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
+import io.panal.kernel.system.BlockInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -180,7 +181,7 @@ final class FileSet implements AutoCloseable {
 
     /// Reads a part of a file without changing the channel's position, so that several can be read at the same
     /// time.
-    static final class Slice extends InputStream {
+    static final class Slice extends BlockInput {
         private final FileChannel channel;
         private long at;
         private final long end;
@@ -189,12 +190,6 @@ final class FileSet implements AutoCloseable {
             this.channel = channel;
             this.at = at;
             this.end = at + size;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

@@ -157,10 +157,6 @@ public final class Arguments {
             return values;
         }
 
-        List<String> operands() {
-            return operands;
-        }
-
         void read(List<String> words) throws CommandFailure {
             int at = 0;
             while (at < words.size()) {

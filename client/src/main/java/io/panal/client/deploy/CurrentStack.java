@@ -34,8 +34,8 @@ record CurrentStack(
             works.add(engine -> engine.list(labelled(Verb.LIST.of(kind.word()), target.stack())));
         }
         record Named(ObjectKind kind, String name) {}
-List<Named> others = new ArrayList<>();
-target.outside().forEach(other -> others.add(new Named(other.kind(), other.name())));
+        List<Named> others = new ArrayList<>();
+        target.outside().forEach(other -> others.add(new Named(other.kind(), other.name())));
         for (String network : ofEachNode(target)) {
             others.add(new Named(ObjectKind.NETWORK, network));
         }

@@ -1,11 +1,12 @@
 package io.panal.client.engine;
 
+import io.panal.kernel.system.BlockInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
 /// The body of an answer: with a known length, in chunks, or until the connection ends.
-final class Body extends InputStream {
+final class Body extends BlockInput {
     static final long CHUNKED = -1;
     static final long TO_THE_END = -2;
 
@@ -20,12 +21,6 @@ final class Body extends InputStream {
         this.kind = kind;
         this.left = Math.max(kind, 0);
         this.ended = kind == 0;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -36,9 +36,6 @@ public interface Enrollment {
     /// @param remoteAddress the peer's IP address as this manager sees it
     /// @param former the unchecked certificates of a node that wants to return as itself; else empty
     record Applicant(PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> former) {
-        public Applicant(PublicKey key, String token, String arrival, String remoteAddress) {
-            this(key, token, arrival, remoteAddress, List.of());
-        }
 
         /// The name that a root has once certified for this key, whatever the dates. The request proves the key.
         public Optional<NodeName> formerName(List<X509Certificate> roots) {

@@ -1,12 +1,13 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.system.BlockInput;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
 /// Decrypts what [SealedOutput] wrote; throws an IOException if data is damaged or missing, and never just ends
 /// early.
-final class SealedInput extends InputStream {
+final class SealedInput extends BlockInput {
     private static final int SEALED_BYTES_MAX = SealedOutput.CHUNK_BYTES + 64;
 
     private final DataKeys keys;
@@ -22,12 +23,6 @@ final class SealedInput extends InputStream {
         this.progress = progress;
         this.keys = keys;
         this.in = new DataInputStream(in);
-    }
-
-    @Override
-    public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.system.BlockOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /// Encrypts a stream in chunks. Each chunk is bound to its number and to whether it is the last, so that chunks
 /// cannot be swapped or removed.
-final class SealedOutput extends OutputStream {
+final class SealedOutput extends BlockOutput {
     static final int CHUNK_BYTES = 1 << 20;
 
     private final DataKeys keys;
@@ -25,11 +26,6 @@ final class SealedOutput extends OutputStream {
                 .putLong(number)
                 .put((byte) (last ? 1 : 0))
                 .array();
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-        write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override

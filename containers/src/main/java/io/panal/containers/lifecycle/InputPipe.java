@@ -1,10 +1,10 @@
 package io.panal.containers.lifecycle;
 
+import io.panal.kernel.system.BlockOutput;
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Pace;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The input of a process. Writing blocks while the pipe is full, and fails when the process has ended.
-final class InputPipe extends OutputStream {
+final class InputPipe extends BlockOutput {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int BULK_PIPE_BYTES = 1 << 20;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
@@ -40,11 +40,6 @@ final class InputPipe extends OutputStream {
         this.pump = pump;
         this.closing = closing;
         this.descriptor = NamedPipes.openForWriting(fifo);
-    }
-
-    @Override
-    public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
     }
 
     @Override

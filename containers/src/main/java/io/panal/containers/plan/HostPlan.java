@@ -49,10 +49,6 @@ public record HostPlan(
         return new HostPlan(names, network, security, other, log, init, health, isolation);
     }
 
-    public HostPlan logging(LogPlan other) {
-        return new HostPlan(names, network, security, limits, other, init, health, isolation);
-    }
-
     public HostPlan watched(Optional<HealthPlan> other) {
         return new HostPlan(names, network, security, limits, log, init, other, isolation);
     }

@@ -5,23 +5,18 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.panal.containerd.content.ReadContentResponse;
 import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.system.BlockInput;
 import java.io.IOException;
 import java.io.InputStream;
 
 /// Reads a blob from containerd in pieces. Closing it early cancels the transfer.
-final class BlobInput extends InputStream {
+final class BlobInput extends BlockInput {
     private final BlockingClientCall<?, ReadContentResponse> pieces;
     private InputStream piece = InputStream.nullInputStream();
     private boolean ended;
 
     BlobInput(BlockingClientCall<?, ReadContentResponse> pieces) {
         this.pieces = pieces;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
-import io.panal.containerd.content.AbortRequest;
 import io.panal.containerd.content.ContentGrpc.ContentBlockingV2Stub;
 import io.panal.containerd.content.WriteAction;
 import io.panal.containerd.content.WriteContentRequest;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only one thread may use it. If it is closed before [#commit], the written bytes remain for the next attempt.
 public final class ContentWriter implements AutoCloseable {
-    private static final int MOST_ABORTS = 20;
     private static final long SHORTEST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 200;
     private static final int PIECE_BYTES = 1 << 20;
@@ -73,35 +71,6 @@ public final class ContentWriter implements AutoCloseable {
             return locked;
         }
         return false;
-    }
-
-    /// Deletes what was written, because it is wrong. The next byte is the first one again.
-    public void reset() throws ContainersException {
-        call.cancel("the upload begins again", null);
-        for (int attempt = 1; !isAborted(attempt); attempt++) {
-            try {
-                Thread.sleep(SHORTEST_PAUSE_MILLIS * attempt);
-            } catch (InterruptedException _) {
-                throw interrupted();
-            }
-        }
-        call = stub.write();
-        look();
-    }
-
-    /// Until the cancelled call has ended, containerd may still write to the directory that it should remove.
-    private boolean isAborted(int attempt) throws ContainersException {
-        try {
-            var _ = stub.abort(AbortRequest.newBuilder().setRef(reference).build());
-            return true;
-        } catch (StatusException refused) {
-            boolean isEnding =
-                    String.valueOf(refused.getStatus().getDescription()).contains("directory not empty");
-            if (isEnding && attempt < MOST_ABORTS) {
-                return false;
-            }
-            throw new ContainersException(refused.getStatus().asRuntimeException());
-        }
     }
 
     /// @param digest `sha256:` and 64 hexadecimal digits

@@ -21,7 +21,6 @@ import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -399,13 +398,6 @@ public final class ImageStore {
                 return Optional.empty();
             }
             throw refused;
-        }
-    }
-
-    /// Writes a blob to a stream.
-    public void read(String digest, OutputStream out) throws IOException {
-        try (var content = open(digest, 0)) {
-            var _ = content.transferTo(out);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.panal.containers.store;
 
+import io.panal.kernel.system.BlockOutput;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The writing thread may have another root than the daemon, so another thread calls containerd. Only one thread
 /// may write.
-public final class LayerOutput extends OutputStream {
+public final class LayerOutput extends BlockOutput {
     private static final int PIECE_BYTES = 1 << 20;
     private static final int MOST_WAITING = 4;
     private static final byte[] END = {};
@@ -39,11 +39,6 @@ public final class LayerOutput extends OutputStream {
             String digest = blob.end();
             return new ImageLayer("application/vnd.oci.image.layer.v1.tar", digest, digest, size);
         }
-    }
-
-    @Override
-    public void write(int each) throws IOException {
-        write(new byte[] {(byte) each}, 0, 1);
     }
 
     @Override

@@ -98,13 +98,6 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return session.isEmpty() ? Optional.empty() : news.dueAt().map(time::clockAt);
     }
 
-    /// The number of running tasks on this host.
-    public long running() {
-        return tasks.values().stream()
-                .filter(task -> task.phase() == LocalTask.Phase.RUNNING)
-                .count();
-    }
-
     private LocalTask local(Id<Task> id) {
         return tasks.getOrDefault(id, LocalTask.UNKNOWN);
     }

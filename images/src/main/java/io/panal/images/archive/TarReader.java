@@ -2,6 +2,7 @@ package io.panal.images.archive;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.panal.kernel.system.BlockInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,12 +76,7 @@ public final class TarReader {
 
     /// The content of the file that [#next] returned last.
     public InputStream content() {
-        return new InputStream() {
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
+        return new BlockInput() {
 
             @Override
             public int read(byte[] bytes, int start, int length) throws IOException {

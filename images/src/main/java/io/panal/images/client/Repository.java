@@ -187,13 +187,6 @@ public final class Repository {
                 .close();
     }
 
-    /// Deletes a manifest, or only a tag if the registry supports this.
-    public void delete(String selector) throws IOException {
-        RegistrySession.expect(session.send(new Call("DELETE", manifestPath(selector))), 202, 200)
-                .body()
-                .close();
-    }
-
     /// All tags, in the registry's order.
     public List<String> tags() throws IOException {
         List<String> tags = ResultPages.all(session, path() + "/tags/list?n=1000", "tags");

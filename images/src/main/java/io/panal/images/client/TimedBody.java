@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.kernel.system.BlockInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A response's body as a stream whose reads time out. The JDK's own stream would wait for ever.
-public final class TimedBody extends InputStream implements BodySubscriber<InputStream> {
+public final class TimedBody extends BlockInput implements BodySubscriber<InputStream> {
     private sealed interface Signal {
         record Data(List<ByteBuffer> buffers) implements Signal {}
 
@@ -61,12 +62,6 @@ public final class TimedBody extends InputStream implements BodySubscriber<Input
     @Override
     public void onComplete() {
         signals.add(new Signal.Finished());
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

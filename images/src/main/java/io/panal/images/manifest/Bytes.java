@@ -1,6 +1,5 @@
 package io.panal.images.manifest;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// A few immutable bytes, equal if their content is equal.
@@ -16,18 +15,9 @@ public final class Bytes {
         return new Bytes(content.clone());
     }
 
-    public int length() {
-        return content.length;
-    }
-
     /// A copy of the content.
     public byte[] toArray() {
         return content.clone();
-    }
-
-    /// The content as UTF-8.
-    public String text() {
-        return new String(content, StandardCharsets.UTF_8);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.panal.kernel.crypto;
 
 import io.panal.kernel.crypto.MutualTls.Side;
 import io.panal.kernel.crypto.TlsContexts.CertifiedKey;
+import io.panal.kernel.system.BlockInput;
+import io.panal.kernel.system.BlockOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -64,14 +66,8 @@ final class OpenSslSocket extends Socket {
         return Math.min(contentBytes, CONTENT_BYTES) + HEADS_AND_TAGS_BYTES;
     }
 
-    private final class Input extends InputStream {
+    private final class Input extends BlockInput {
         private byte[] records = new byte[SMALL_BYTES];
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
 
         @Override
         public int read(byte[] into, int start, int length) throws IOException {
@@ -103,13 +99,8 @@ final class OpenSslSocket extends Socket {
         }
     }
 
-    private final class Output extends OutputStream {
+    private final class Output extends BlockOutput {
         private ByteBuffer records = ByteBuffer.allocate(SMALL_BYTES);
-
-        @Override
-        public void write(int one) throws IOException {
-            write(new byte[] {(byte) one}, 0, 1);
-        }
 
         @Override
         public void write(byte[] bytes, int start, int length) throws IOException {

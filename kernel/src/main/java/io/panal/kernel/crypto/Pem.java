@@ -8,14 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,21 +65,6 @@ public final class Pem {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("could not encode a parsed certificate", e);
         }
-    }
-
-    /// Short names of certificates for log lines: the first 8 bytes of each SHA-256, in hex, separated by commas.
-    public static String digests(List<X509Certificate> certificates) {
-        var digests = new StringBuilder();
-        try {
-            for (X509Certificate certificate : certificates) {
-                byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-                digests.append(digests.isEmpty() ? "" : ",")
-                        .append(HexFormat.of().formatHex(digest, 0, 8));
-            }
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-        return digests.toString();
     }
 
     public static String text(PrivateKey key) {

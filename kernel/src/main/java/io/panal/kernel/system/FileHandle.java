@@ -272,7 +272,7 @@ public final class FileHandle implements Closeable {
         SystemCalls.close(descriptor);
     }
 
-    private static final class Content extends InputStream {
+    private static final class Content extends BlockInput {
         private final int descriptor;
         private long left;
         private boolean isClosed;
@@ -280,12 +280,6 @@ public final class FileHandle implements Closeable {
         Content(int descriptor, long sizeBytes) {
             this.descriptor = descriptor;
             this.left = sizeBytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

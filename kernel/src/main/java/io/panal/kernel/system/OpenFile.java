@@ -31,7 +31,6 @@ public final class OpenFile implements Closeable {
     private static final MethodHandle RESIZE = bind("ftruncate");
     private static final MethodHandle ALLOCATE = bind("fallocate");
     private static final MethodHandle WRITE_BACK = bind("sync_file_range");
-    private static final MethodHandle SYNC = bind("fsync");
     private static final MethodHandle SYNC_ALL = bind("syncfs");
     private static final MethodHandle SET_TIMES = bind("futimens");
     private static final MethodHandle FILE_SYSTEM = bind("fstatfs");
@@ -119,10 +118,6 @@ public final class OpenFile implements Closeable {
     /// Writes changed pages to the disk. The kernel then notices the next write to each page through `mmap`.
     public void writeBack() throws KernelException {
         call("write back", WRITE_BACK, 0, 0, WAIT_WRITE_WAIT);
-    }
-
-    public void sync() throws KernelException {
-        call("fsync", SYNC, 0, 0, 0);
     }
 
     /// Makes all files of this file's file system survive a power failure.

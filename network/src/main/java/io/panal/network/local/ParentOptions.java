@@ -3,14 +3,12 @@ package io.panal.network.local;
 import io.panal.kernel.netlink.Links.ChildType;
 import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.ParentNetwork.Parent;
-import java.util.List;
 import java.util.Map;
 
 /// The options of Docker's drivers macvlan and ipvlan. `OptionKeys` decides about the others.
 ///
 /// @param isRoutedByHost whether the host routes the containers' packets (ipvlan modes l3 and l3s)
 record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost) {
-    static final List<String> DRIVERS = List.of(ChildType.MACVLAN, ChildType.IPVLAN);
     private static final String PARENT = "parent";
     private static final String LOOPBACK = "lo";
     private static final int LAST_VLAN = 4094;

@@ -4,6 +4,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.kernel.crypto.MutualTls;
+import io.panal.kernel.system.BlockInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -14,7 +15,7 @@ import java.net.Socket;
 import java.time.Duration;
 
 /// Reads a piece from another node; does not check its digest.
-final class PieceDownload extends InputStream {
+final class PieceDownload extends BlockInput {
     private static final int CONNECT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
     private static final int SILENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
@@ -79,12 +80,6 @@ final class PieceDownload extends InputStream {
             socket.close();
             throw failed;
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     /// Fills the array if it can, because a file takes larger writes for less work.

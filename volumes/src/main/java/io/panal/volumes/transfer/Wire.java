@@ -3,6 +3,7 @@ package io.panal.volumes.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.text.Printable;
+import io.panal.kernel.system.BlockOutput;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -248,11 +249,7 @@ final class Wire {
         return Printable.line(new String(bytes, UTF_8).strip());
     }
 
-    private final class Outgoing extends OutputStream {
-        @Override
-        public void write(int one) throws IOException {
-            write(new byte[] {(byte) one}, 0, 1);
-        }
+    private final class Outgoing extends BlockOutput {
 
         @Override
         public void write(byte[] bytes, int start, int length) throws IOException {

@@ -4,8 +4,8 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.ServerSession;
 import io.panal.client.stack.StackEditing;
+import io.panal.kernel.system.BlockOutput;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -82,13 +82,8 @@ public final class Deployment {
     }
 
     /// Keeps the last bytes.
-    private static final class Tail extends OutputStream {
+    private static final class Tail extends BlockOutput {
         private byte[] bytes = new byte[0];
-
-        @Override
-        public void write(int one) {
-            write(new byte[] {(byte) one}, 0, 1);
-        }
 
         @Override
         public synchronized void write(byte[] more, int from, int length) {

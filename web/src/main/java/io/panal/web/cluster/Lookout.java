@@ -74,8 +74,8 @@ final class Lookout implements AutoCloseable {
         return manager;
     }
 
-    private static Response get(HttpConnection connection, String path) throws IOException {
-        return EngineClient.checked(connection.send("GET", path, "", new byte[0]));
+    private static Response get(HttpConnection connection, RequestPath path) throws IOException {
+        return EngineClient.checked(connection.send("GET", path.toString(), "", new byte[0]));
     }
 
     DaemonAddress manager() {

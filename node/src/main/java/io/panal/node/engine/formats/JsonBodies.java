@@ -157,8 +157,4 @@ public final class JsonBodies {
         }
         return FieldNames.caseless(tree);
     }
-
-    public static List<String> texts(JsonNode list) {
-        return list.valueStream().map(node -> node.asString("")).toList();
-    }
 }
