@@ -33,7 +33,7 @@ class DamagedSwarmTest {
                 List.of("info", "doctor", "service ls", "swarm leave", "swarm init --force-new-cluster")) {
             assertThat(ask(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
         }
-        assertThat(ask(daemon, "ps")).startsWith("CONTAINER ID");
+        assertThat(daemon.docker("ps")).startsWith("CONTAINER ID");
 
         assertThat(ask(daemon, "swarm", "leave", "--force")).contains("Node left the swarm.");
         assertThat(ask(daemon, "info")).contains("Swarm: inactive");
@@ -44,7 +44,7 @@ class DamagedSwarmTest {
     @ParameterizedTest
     @ValueSource(strings = {"log_inprogress_0", "seat", "swarm-node.key"})
     void theOnlyManagerNamesItsDamagedFile(String name) throws Exception {
-        FormerReleaseTest.unpack("0.1.0", place);
+        FormerReleaseTest.unpack("0.2.0", place);
         Path file;
         try (Stream<Path> all = Files.walk(place)) {
             file = all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();

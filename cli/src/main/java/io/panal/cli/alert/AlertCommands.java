@@ -11,6 +11,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.model.AlertFormat;
 import io.panal.core.model.Label;
 import io.panal.core.model.Settings;
@@ -125,7 +126,7 @@ public final class AlertCommands {
         } else {
             labels.put(Label.ALERT_OWNED.key(), "true");
             engine.post(
-                    "/secrets/create",
+                    Operation.SECRET_CREATE,
                     Map.of(
                             "Name",
                             name,
@@ -177,9 +178,8 @@ public final class AlertCommands {
     private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject secret : session.engine()
-                .list(RequestPath.of("/secrets")
-                        .filters(Map.of("label", List.of(Label.ALERT_FORMAT.key())))
-                        .toString())) {
+                .list(RequestPath.of(Operation.SECRET_LIST)
+                        .filters(Map.of("label", List.of(Label.ALERT_FORMAT.key()))))) {
             Map<String, String> labels = secret.strings("Spec.Labels");
             String error = secret.text("Alerts.Error");
             String fine = secret.has("Alerts.DeliveredAt") ? "delivered" : "nothing sent yet";
@@ -198,11 +198,7 @@ public final class AlertCommands {
     }
 
     private static int test(Arguments arguments, Session session) throws CommandFailure, IOException {
-        session.engine()
-                .post(
-                        RequestPath.of("/panal/alerts/", arguments.operand(0), "/test")
-                                .toString(),
-                        null);
+        session.engine().post(RequestPath.of(Operation.ALERT_TEST, arguments.operand(0)), null);
         session.out().println(arguments.operand(0) + " has accepted the test.");
         return 0;
     }
@@ -214,7 +210,7 @@ public final class AlertCommands {
                         () -> CommandFailure.because("there is no receiver %s: see `panal alert ls`".formatted(name)));
         Map<String, String> labels = new TreeMap<>(secret.strings("Spec.Labels"));
         if (Settings.of(labels, LabelPlace.SECRET).value(Label.ALERT_OWNED)) {
-            session.engine().delete("/secrets/" + secret.text("ID"));
+            session.engine().delete(Operation.SECRET_REMOVE, secret.text("ID"));
         } else {
             labels.keySet().removeIf(label -> label.startsWith(Setting.PREFIX + "alert."));
             relabel(secret, labels, session.engine());
@@ -223,11 +219,7 @@ public final class AlertCommands {
     }
 
     private static Optional<JsonObject> secret(String name, EngineClient engine) throws IOException {
-        return engine
-                .list(RequestPath.of("/secrets")
-                        .filters(Map.of("name", List.of(name)))
-                        .toString())
-                .stream()
+        return engine.list(RequestPath.of(Operation.SECRET_LIST).filters(Map.of("name", List.of(name)))).stream()
                 .filter(secret -> secret.text("Spec.Name").equals(name))
                 .findFirst();
     }
@@ -238,9 +230,8 @@ public final class AlertCommands {
 
     private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {
         engine.post(
-                RequestPath.of("/secrets/", secret.text("ID"), "/update")
-                        .with("version", secret.number("Version.Index"))
-                        .toString(),
+                RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
+                        .with("version", secret.number("Version.Index")),
                 secret.tree("Spec").put("Labels", labels).map());
     }
 }

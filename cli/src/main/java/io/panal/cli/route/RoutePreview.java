@@ -10,6 +10,7 @@ import io.panal.cli.table.ListKind;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
@@ -53,8 +54,8 @@ final class RoutePreview implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Map<String, String> labels =
-                RouteSettings.changed(session.engine().get("/swarm").strings("Spec.Labels"), arguments);
+        Map<String, String> labels = RouteSettings.changed(
+                session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
         labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
         var settings = new HttpsSettings(labels);
         Optional<String> refusal =
@@ -62,7 +63,7 @@ final class RoutePreview implements Subcommand.Action {
         if (refusal.isPresent()) {
             throw CommandFailure.because(refusal.get());
         }
-        List<ServiceSpec> services = session.engine().list("/services").stream()
+        List<ServiceSpec> services = session.engine().list(Operation.SERVICE_LIST).stream()
                 .map(RoutePreview::spec)
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList();

@@ -22,9 +22,4 @@ enum FileKind {
     String title() {
         return title;
     }
-
-    /// The API's path.
-    String path() {
-        return "/" + word + "s";
-    }
 }

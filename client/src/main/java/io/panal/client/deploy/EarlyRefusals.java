@@ -5,6 +5,8 @@ import io.panal.client.engine.ParallelRequests;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
+import io.panal.compose.tree.Problem;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Settings;
@@ -29,11 +31,6 @@ final class EarlyRefusals {
     /// @return a sentence for each problem
     static List<String> of(CurrentStack present, TargetStack target) {
         List<String> refusals = new ArrayList<>();
-        for (TargetStack.Outside other : target.outside()) {
-            if (!present.outside(other.kind()).containsKey(other.name())) {
-                refusals.add(missing(other));
-            }
-        }
         for (ObjectKind kind : ObjectKind.FILES) {
             target.of(kind).forEach(file -> size(kind, file, refusals));
         }
@@ -86,7 +83,7 @@ final class EarlyRefusals {
         if (needed.isEmpty()) {
             return List.of();
         }
-        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get("/swarm");
+        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get(Operation.SWARM_INSPECT);
         Set<String> allowed = ClusterSpec.allowed(
                 requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
         Set<String> all = new TreeSet<>(allowed);
@@ -110,7 +107,7 @@ final class EarlyRefusals {
     static List<String> denials(ParallelRequests requests, Changes changes) throws IOException {
         ParallelRequests.Work<Boolean> isUser = engine -> {
             try {
-                return engine.get("/panal/whoami").has("Key");
+                return engine.get(Operation.SYSTEM_WHOAMI).has("Key");
             } catch (RefusedException docker) {
                 return false;
             }
@@ -149,7 +146,7 @@ final class EarlyRefusals {
                             .toList());
         }
         try {
-            engine.post("/panal/services/check", spec.map());
+            engine.post(Operation.SERVICE_CHECK, spec.map());
             return "";
         } catch (RefusedException refused) {
             return refused.status() == 403 ? step.subject() + ": " + refused.getMessage() : "";
@@ -164,7 +161,7 @@ final class EarlyRefusals {
         if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
             return List.of();
         }
-        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list("/services");
+        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list(Operation.SERVICE_LIST);
         List<String> refusals = new ArrayList<>();
         for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
             String name = other.text("Spec.Name");
@@ -204,14 +201,22 @@ final class EarlyRefusals {
         return remarks;
     }
 
+    /// The external objects that the swarm lacks, each with its place in the file.
+    static List<Problem> missing(CurrentStack present, TargetStack target) {
+        return target.outside().stream()
+                .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
+                .map(other -> new Problem(other.place(), "", missing(other)))
+                .toList();
+    }
+
     private static String missing(TargetStack.Outside other) {
         String create = switch (other.kind()) {
             case NETWORK -> "network create --driver overlay " + other.name();
             case SECRET -> "secret create " + other.name() + " FILE";
             case CONFIG -> "config create " + other.name() + " FILE";
         };
-        return "%s: external %s %s does not exist; create it with `panal %s`"
-                .formatted(other.place(), other.kind().word(), other.name(), create);
+        return "external %s %s does not exist; create it with `panal %s`"
+                .formatted(other.kind().word(), other.name(), create);
     }
 
     private static void size(ObjectKind kind, JsonObject file, List<String> refusals) {

@@ -2,10 +2,10 @@ package io.panal.client.deploy;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
+import io.panal.core.access.Operation;
 import io.panal.core.model.Label;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ public record KeptFile(long number, String text, String variables, String create
         }
         try {
             engine.post(
-                    "/configs/create",
+                    Operation.CONFIG_CREATE,
                     Map.of(
                             "Name", start + "_compose-file_" + number,
                             "Labels", Map.of(CurrentStack.LABEL, stack, Label.STACK_FILE.key(), Long.toString(number)),
@@ -59,7 +59,7 @@ public record KeptFile(long number, String text, String variables, String create
             throw refused;
         }
         for (JsonObject config : former) {
-            engine.delete(RequestPath.of("/configs/", config.text("ID")).toString());
+            engine.delete(Operation.CONFIG_REMOVE, config.text("ID"));
         }
         return true;
     }
@@ -69,7 +69,7 @@ public record KeptFile(long number, String text, String variables, String create
     }
 
     private static List<JsonObject> all(EngineClient engine, String stack) throws IOException {
-        return engine.list(CurrentStack.labelled("/configs", stack).toString()).stream()
+        return engine.list(CurrentStack.labelled(Operation.CONFIG_LIST, stack)).stream()
                 .filter(KeptFile::is)
                 .toList();
     }

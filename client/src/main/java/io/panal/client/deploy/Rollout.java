@@ -11,6 +11,7 @@ import io.panal.client.progress.Watch;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.text.Text;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
@@ -32,7 +31,6 @@ public final class Rollout {
     private static final int LONGEST_ERROR = 75;
     private static final int CRASH_LOOP = 3;
     private static final int INTERRUPTED = 130;
-    private static final Pattern WAITS = Pattern.compile("waits for service (\\S+)");
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -106,18 +104,9 @@ public final class Rollout {
                 if (!standing.failure().isEmpty()) {
                     return true;
                 }
-                at = awaited(services.getOrDefault(at, JsonObject.empty()), standing);
+                at = services.getOrDefault(at, JsonObject.empty()).text("ServiceStatus.WaitsFor");
             }
             return false;
-        }
-
-        /// The name of the service for which its tasks or its update wait; empty if there is none.
-        private static String awaited(JsonObject service, ProgressState standing) {
-            Matcher waits = WAITS.matcher(
-                    standing.lacking().isEmpty()
-                            ? service.text("UpdateStatus.Message")
-                            : standing.lacking().getFirst().getFirst().text("Status.Err"));
-            return waits.lookingAt() ? waits.group(1) : "";
         }
     }
 
@@ -195,8 +184,8 @@ public final class Rollout {
     private Seen see() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
-        for (JsonObject service : engine.list(
-                CurrentStack.labelled("/services", stack).with("status", true).toString())) {
+        for (JsonObject service :
+                engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, stack).with("status", true))) {
             services.put(service.text("Spec.Name"), service);
             // An interrupted deployment may have begun this update.
             if (isUpdating(service)) {
@@ -204,8 +193,7 @@ public final class Rollout {
             }
         }
         var filters = Map.of("label", List.of(CurrentStack.LABEL + "=" + stack), "_up-to-date", List.of("true"));
-        for (JsonObject task :
-                engine.list(RequestPath.of("/tasks").filters(filters).toString())) {
+        for (JsonObject task : engine.list(RequestPath.of(Operation.TASK_LIST).filters(filters))) {
             tasks.computeIfAbsent(task.text("ServiceID"), _ -> new ArrayList<>())
                     .add(task);
         }
@@ -332,6 +320,7 @@ public final class Rollout {
                 seen.services().values().stream()
                         .map(service -> service.text("ID"))
                         .collect(Collectors.toSet()),
-                engine);
+                engine,
+                false);
     }
 }

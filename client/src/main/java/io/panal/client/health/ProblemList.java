@@ -2,7 +2,9 @@ package io.panal.client.health;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,10 +21,11 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     private static final int PRINTED_MAX = 5;
 
     /// @param isFresh whether the daemon checks its host again first
-    /// @return empty for Docker, and for Panal 0.1.0
+    /// @return empty for Docker
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
-            JsonObject answer = engine.get("/panal/problems" + (isFresh ? "?fresh=1" : ""));
+            RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
+            JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
             return Optional.of(new ProblemList(
                     answer.text("Scope").equals("swarm"), answer.text("Node.ID"), answer.trees("Problems")));
         } catch (RefusedException refused) {
@@ -43,7 +46,9 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     /// Two lines for each problem of these services, then of the nodes and of the whole swarm.
     ///
     /// @param services their ids
-    public static List<String> concerning(Set<String> services, EngineClient engine) throws IOException {
+    /// @param showsTasks whether the caller prints what `panal service why` does
+    public static List<String> concerning(Set<String> services, EngineClient engine, boolean showsTasks)
+            throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))
                         || List.of("node", "swarm").contains(problem.text("Object.Type")))
@@ -52,7 +57,9 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
         List<String> lines = new ArrayList<>();
         for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {
             lines.add("Problem: " + problem.text("Cause"));
-            lines.add("       > " + problem.text("Cure"));
+            if (!showsTasks || !problem.isTrue("RefersToTasks")) {
+                lines.add("       > " + problem.text("Cure"));
+            }
         }
         if (found.size() > PRINTED_MAX) {
             lines.add("`panal doctor` lists %d more.".formatted(found.size() - PRINTED_MAX));

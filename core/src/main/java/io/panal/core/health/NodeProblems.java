@@ -55,7 +55,7 @@ final class NodeProblems {
         return node.isDown()
                 && (node.actsAsManager()
                         || (node.spec().availability() != Node.Availability.DRAIN
-                                && !node.status().message().equals(Node.LEFT)));
+                                && !node.status().is(Node.Reason.LEFT)));
     }
 
     private static Optional<Condition> standing(Node node, Observation seen) {
@@ -93,7 +93,7 @@ final class NodeProblems {
             return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
         }
         String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
-        return (node.status().message().equals(Node.LEFT) ? "run" : start + ". If it is lost for good, run")
+        return (node.status().is(Node.Reason.LEFT) ? "run" : start + ". If it is lost for good, run")
                 + " `%s`".formatted(removal.formatted(node.id()));
     }
 
@@ -114,13 +114,7 @@ final class NodeProblems {
                 && (saysWhy(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
             return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
         }
-        return node.membership().report().isPresent()
-                ? Optional.empty()
-                : Optional.of(Condition.note(
-                        Kind.NODES,
-                        "nothing is known about the host of node %s, whose release reports no conditions"
-                                .formatted(name),
-                        "upgrade it"));
+        return Optional.empty();
     }
 
     private static boolean saysWhy(Node node) {

@@ -16,6 +16,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -130,7 +131,7 @@ final class ServiceProblems {
                 .filter(task -> task.isEnded() && task.origin().equals(head.origin()))
                 .findFirst();
         String error = last.map(task -> task.status().err()).orElse("");
-        boolean isOutOfMemory = error.startsWith(TaskStatus.OUT_OF_MEMORY);
+        boolean isOutOfMemory = last.isPresent() && last.get().status().is(Reason.OUT_OF_MEMORY);
         Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);
         Duration needed = head.pace().crashes() < 2
                 ? RECOVERY
@@ -159,11 +160,13 @@ final class ServiceProblems {
         }
         String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
                 + (error.isEmpty() ? "" : ": " + error);
-        String cure = isOutOfMemory
-                ? "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`"
-                : "`panal service why %s` shows the last output";
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
-        return found(service, first.status().timestamp(), cause, cure)
+        Instant since = first.status().timestamp();
+        String cure =
+                "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
+        return (isOutOfMemory
+                        ? found(service, since, cause, cure)
+                        : ofTasks(service, since, cause, "shows the last output"))
                 .map(problem -> problem.following(last.flatMap(this::culprit)));
     }
 
@@ -191,11 +194,11 @@ final class ServiceProblems {
                         || since.plus(SLOW_LOOP).isBefore(last.status().timestamp())
                         || seen.hasLasted(head.meta().createdAt(), ranFor(last).multipliedBy(2))
                 ? Optional.empty()
-                : found(
+                : ofTasks(
                         service,
                         since,
                         "its tasks end again and again: " + last.status().err(),
-                        "`panal service why %s` shows the last output");
+                        "shows the last output");
     }
 
     private Optional<Problem> waiting(Service service, List<Task> slot) {
@@ -216,7 +219,7 @@ final class ServiceProblems {
         List<Volume> volumes = VolumeClaims.of(head, view);
         boolean isRefused = !head.isAssigned()
                 && !status.err().isEmpty()
-                && !status.err().startsWith("waits for ")
+                && !status.is(Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? UNPLACED : START)) {
@@ -225,27 +228,32 @@ final class ServiceProblems {
         Optional<Node> lost = missed.stream()
                 .filter(_ -> !head.isAssigned())
                 .filter(node -> volumes.isEmpty()
-                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE)
-                                && fits(service, node)
-                                && isLargeEnough(service, node)
+                        ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
-        return found(
-                        service,
-                        since,
-                        "a task " + awaited(head, volumes),
-                        "`panal service why %s` has the reason of each task and node")
+        return ofTasks(service, since, "a task " + awaited(head, volumes), "has the reason of each task and node")
                 .map(problem -> problem.following(culprit(head).or(() -> lost)));
     }
 
     /// The task's own text about a volume names commands that give data up; the volume's problem has the cure.
+    private static String unplaced(TaskStatus status, List<Volume> volumes) {
+        List<String> places = volumes.stream()
+                .filter(volume -> volume.owner().isPresent())
+                .map(volume -> "volume %s is on %s"
+                        .formatted(volume.name(), volume.home().hostname()))
+                .toList();
+        if (status.is(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
+            return Problems.some(places) + ", where the task cannot start now";
+        }
+        if (status.is(Reason.VOLUME_IN_USE)) {
+            return "another service writes to its volume";
+        }
+        return status.err().isEmpty() ? status.message() : status.err();
+    }
+
     private String awaited(Task task, List<Volume> volumes) {
-        String error = task.status().err();
         if (!task.isAssigned()) {
-            return "is not placed: "
-                    + (error.isEmpty()
-                            ? task.status().message()
-                            : volumes.isEmpty() ? error : error.replaceFirst(": [^:]*`.*", ""));
+            return "is not placed: " + unplaced(task.status(), volumes);
         }
         String what = task.status().state() == TaskState.STARTING
                 ? "its hooks, its health check or its port"
@@ -287,11 +295,11 @@ final class ServiceProblems {
         if (!isEmpty || view.nodes().all().stream().anyMatch(node -> suits(service, node))) {
             return Optional.empty();
         }
-        return found(
+        return ofTasks(
                         service,
                         service.meta().updatedAt(),
                         "it is global, and no node suits it",
-                        "`panal service why %s` has the reason of each node")
+                        "has the reason of each node")
                 .map(problem -> problem.following(
                         missed.stream().filter(node -> fits(service, node)).findFirst()));
     }
@@ -350,6 +358,10 @@ final class ServiceProblems {
 
     private Optional<Node> culprit(Task task) {
         return nodeOf(task).filter(node -> NodeProblems.isMissed(node) || node.isImpaired());
+    }
+
+    private Optional<Problem> ofTasks(Service service, Instant stamp, String cause, String shown) {
+        return found(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::referringToTasks);
     }
 
     /// @param cure a format for the service's name

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.text.Printable;
@@ -15,6 +16,7 @@ import java.util.Optional;
 /// @param cause one sentence that names the object
 /// @param cure advice; a command in it stands between backticks
 /// @param follows the id of the node whose own problem explains this one; empty if there is none
+/// @param refersToTasks whether the cure only sends the reader to `panal service why`
 public record Problem(
         String id,
         Kind kind,
@@ -23,7 +25,8 @@ public record Problem(
         Instant since,
         String cause,
         String cure,
-        String follows) {
+        String follows,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
     /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
     /// @param id of a route, its service's
     public record Subject(String type, String id, String name) {
@@ -63,7 +66,8 @@ public record Problem(
                 what.since().truncatedTo(ChronoUnit.SECONDS),
                 what.cause(),
                 what.cure(),
-                "");
+                "",
+                false);
     }
 
     /// A node's own condition, whose cause lacks its name.
@@ -73,11 +77,24 @@ public record Problem(
 
     public Problem shortened(int characters) {
         String briefCause = Printable.line(cause, characters);
-        return new Problem(id, kind, severity, object, since, briefCause, Printable.line(cure, characters), follows);
+        return new Problem(
+                id,
+                kind,
+                severity,
+                object,
+                since,
+                briefCause,
+                Printable.line(cure, characters),
+                follows,
+                refersToTasks);
     }
 
     public Problem withCause(String other) {
-        return new Problem(id, kind, severity, object, since, other, cure, follows);
+        return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
+    }
+
+    public Problem referringToTasks() {
+        return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
     }
 
     public Problem following(Optional<Node> node) {
@@ -89,6 +106,7 @@ public record Problem(
                 since,
                 cause,
                 cure,
-                node.map(own -> own.id().value()).orElse(""));
+                node.map(own -> own.id().value()).orElse(""),
+                refersToTasks);
     }
 }

@@ -60,7 +60,8 @@ final class RegistryTransport implements AutoCloseable {
             response.body().close();
             now = redirected(first, WebAddresses.resolve(now.uri(), elsewhere));
         }
-        throw RegistryException.refused("%s: stopped after %d redirects".formatted(told(first), MOST_REDIRECTS));
+        throw RegistryException.refused("stopped after %d redirects".formatted(MOST_REDIRECTS))
+                .toldWith(told(first));
     }
 
     /// Sends a request with a large body; `beat` contains the time in nanoseconds at which its source was last
@@ -111,7 +112,7 @@ final class RegistryTransport implements AutoCloseable {
             case ConnectException refused -> "dial tcp %s: %s".formatted(authority(request), Dialer.reason(refused));
             default -> cause.getMessage() == null || cause.getMessage().contains("EOF") ? "EOF" : cause.getMessage();
         };
-        RegistryException failure = RegistryException.unreachable(told(request) + ": " + reason);
+        RegistryException failure = RegistryException.unreachable(told(request), reason);
         failure.initCause(cause);
         return failure;
     }

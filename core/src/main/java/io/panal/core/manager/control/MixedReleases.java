@@ -2,13 +2,9 @@ package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Node;
-import io.panal.core.model.Route;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.route.Routes;
 import io.panal.core.store.View;
-import java.util.List;
 import java.util.Optional;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
@@ -23,8 +19,6 @@ public final class MixedReleases {
     public static Optional<Answer> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> Release.neededBy(routes(command, view)))
-                .or(() -> spec(command).flatMap(ServiceSpec::scalePolicy).flatMap(Release::neededBy))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()
@@ -48,21 +42,6 @@ public final class MixedReleases {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update -> Optional.of(update.spec());
             default -> Optional.empty();
-        };
-    }
-
-    /// The routes that a command gives to services.
-    private static List<Route> routes(Object command, View view) {
-        return switch (command) {
-            case Command.CreateService create -> Routes.of(create.spec(), view);
-            case Command.UpdateService update -> Routes.of(update.spec(), view);
-            case Command.UpdateCluster update
-            when !view.httpsSettings().readsTraefikLabels()
-                    && new HttpsSettings(update.spec().labels()).readsTraefikLabels() ->
-                view.servicesClaimingRoutes().stream()
-                        .flatMap(own -> own.spec().routeClaim().routes().stream())
-                        .toList();
-            default -> List.of();
         };
     }
 

@@ -1,6 +1,5 @@
 package io.panal.core.manager.scheduler;
 
-import io.panal.core.model.TaskStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +33,9 @@ enum Refusal {
                         .thenComparing(Map.Entry::getKey))
                 .toList();
         return sorted.isEmpty()
-                ? TaskStatus.NO_SUITABLE_NODE
+                ? "no suitable node"
                 : sorted.stream()
                         .map(entry -> entry.getKey().on(entry.getValue()))
-                        .collect(Collectors.joining("; ", TaskStatus.NO_SUITABLE_NODE + " (", ")"));
+                        .collect(Collectors.joining("; ", "no suitable node (", ")"));
     }
 }

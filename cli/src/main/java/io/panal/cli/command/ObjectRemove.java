@@ -1,37 +1,24 @@
-package io.panal.cli.host;
+package io.panal.cli.command;
 
-import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.Session;
-import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// An `rm` for several objects, which continues after an error and reports all errors at the end.
-///
-/// @param path the request's path before the name
-public record ObjectRemove(String path) implements Subcommand.Action {
-    public static Subcommand command(CommandUsage usage, String path) {
-        return new Subcommand.Leaf(usage, new ObjectRemove(path));
+public record ObjectRemove(Operation operation) implements Subcommand.Action {
+    public static Subcommand command(CommandUsage usage, Operation operation) {
+        return new Subcommand.Leaf(usage, new ObjectRemove(operation));
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : arguments.operands()) {
-            RequestPath query = RequestPath.of(path, reference);
-            if (arguments.isOn("force") && path.equals("/containers/")) {
-                query.with("force", 1);
-            }
-            if (arguments.isOn("volumes")) {
-                query.with("v", 1);
-            }
             try {
-                session.engine().delete(query.toString());
+                session.engine().delete(operation, reference);
                 session.out().println(reference);
             } catch (RefusedException refused) {
                 if (refused.isNotFound() && arguments.isOn("force")) {
@@ -42,7 +29,7 @@ public record ObjectRemove(String path) implements Subcommand.Action {
         }
         if (!errors.isEmpty()) {
             // The docker client adds this when it cannot remove a network.
-            String end = path.equals("/networks/") ? "\nexit status 1" : "";
+            String end = operation == Operation.NETWORK_REMOVE ? "\nexit status 1" : "";
             throw CommandFailure.because(String.join("\n", errors) + end);
         }
         return 0;
