@@ -73,20 +73,4 @@ public final class Json {
     public static String indented(@Nullable Object value, String indentation) {
         return new JsonWriter(indentation, true).write(value);
     }
-
-    /// A text in double quotes, like Go's `strconv.Quote`, which does not escape markup.
-    public static String quoted(String text) {
-        var out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> out.append('\\').append(c);
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> out.append(c);
-            }
-        }
-        return out.append('"').toString();
-    }
 }
