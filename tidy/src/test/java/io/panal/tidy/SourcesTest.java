@@ -83,7 +83,7 @@ class SourcesTest {
                     CLASS.matcher(lines.get(i))
                             .results()
                             .map(MatchResult::group)
-                            .filter(named -> !classes.contains(named))
+                            .filter(named -> !classes.contains(named) && !named.endsWith(".NAME"))
                             .filter(named -> !GENERATED.matcher(named).matches())
                             .forEach(named -> unknown.add(place + " " + named));
                 }

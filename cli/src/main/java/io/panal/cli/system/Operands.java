@@ -11,7 +11,6 @@ import java.util.List;
 /// Possible arguments of a command, from the daemon.
 final class Operands {
     /// @param word the argument's name in the usage line
-    /// @param path of the list in the Engine API
     /// @param name the field with an object's name
     private record Kind(String word, String name) {}
 

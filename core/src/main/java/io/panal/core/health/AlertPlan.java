@@ -90,7 +90,8 @@ public final class AlertPlan {
         for (Problem problem : Stream.concat(worse.stream(), fresh)
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList()) {
-            List<Problem> replaced = Stream.ofNullable(open.get(problem.id())).toList();
+            List<Problem> replaced =
+                    Optional.ofNullable(open.get(problem.id())).stream().toList();
             due.add(new AlertMessage(List.of(problem), List.of(), replaced, consequences));
         }
         List<AlertMessage> repetitions = new ArrayList<>();

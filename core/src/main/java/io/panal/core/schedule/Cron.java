@@ -8,10 +8,10 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A schedule: the five fields of crontab(5), in a time zone.
@@ -50,9 +50,10 @@ public final class Cron {
                             .formatted(expression)
                     + " or @hourly, @daily, @weekly, @monthly or @yearly");
         }
-        List<CronField> parsed = IntStream.range(0, FIELDS)
-                .mapToObj(at -> CronField.of(CronField.Kind.values()[at], fields[at]))
-                .toList();
+        List<CronField> parsed = new ArrayList<>();
+        for (CronField.Kind kind : CronField.Kind.values()) {
+            parsed.add(CronField.of(kind, fields[parsed.size()]));
+        }
         Cron cron = new Cron(parsed, zone(zone));
         if (cron.next(Instant.EPOCH).isEmpty()) {
             throw new Malformed("\"%s\" never runs: no month has that day".formatted(expression));

@@ -97,7 +97,8 @@ final class Dialer {
         try {
             addresses = NameLookup.addresses(https.getHost());
         } catch (RegistryException unknown) {
-            throw RegistryException.unreachable("Get \"%s/v2/\"".formatted(https), unknown.getMessage());
+            throw RegistryException.unreachable(
+                    "Get \"%s/v2/\"".formatted(https), String.valueOf(unknown.getMessage()));
         }
         if (!insecure.holds(https.getAuthority(), addresses, hasCertificates)) {
             reach(https, addresses, portOf(https));

@@ -106,7 +106,7 @@ final class RegistryTransport implements AutoCloseable {
     private IOException failed(HttpRequest request, IOException cause) {
         dialer.forget(request.uri().getAuthority());
         String reason = switch (cause) {
-            case SettingsException wrong -> wrong.getMessage();
+            case SettingsException wrong -> String.valueOf(wrong.getMessage());
             case HttpConnectTimeoutException _ -> "dial tcp %s: i/o timeout".formatted(authority(request));
             case HttpTimeoutException _ -> "net/http: timeout awaiting response headers";
             case ConnectException refused -> "dial tcp %s: %s".formatted(authority(request), Dialer.reason(refused));
