@@ -185,11 +185,14 @@ public final class Chaos {
             case 2, 3 ->
                 some.flatMap(service -> update(service.id(), spec(service.spec().name(), whim(), restlessly(services))))
                         .ifPresent(this::ask);
-            case 4 ->
-                some.filter(_ -> services.size() > 2).ifPresent(service -> {
-                    tell("rm " + service.spec().name());
-                    ask(new Command.RemoveService(service.id()));
-                });
+            case 4 -> {
+                if (services.size() > 2) {
+                    some.ifPresent(service -> {
+                        tell("rm " + service.spec().name());
+                        ask(new Command.RemoveService(service.id()));
+                    });
+                }
+            }
             default -> {
                 Node.Availability[] all = Node.Availability.values();
                 availability(machine().id(), all[chance.nextInt(all.length)]).ifPresent(this::ask);

@@ -292,12 +292,15 @@ final class SimulatedMember {
 
     private void introduce(Consumer<Boolean> ended, Consumer<Introduction> told) {
         ask(
-                (leader, reply) -> all.confirm(
-                        leader,
-                        leads -> reply.accept(all.of(leader.machine().id())
-                                .filter(_ -> leads && roleAt(leader) == Node.Role.MANAGER)
-                                .map(own -> new Introduction(
-                                        own.members(), own.sealing().keys())))),
+                (leader, reply) -> all.confirm(leader, leads -> {
+                    Optional<Replica> found = all.of(leader.machine().id());
+                    boolean isAdmitted = found.isPresent() && leads && roleAt(leader) == Node.Role.MANAGER;
+                    reply.accept(
+                            isAdmitted
+                                    ? found.map(own -> new Introduction(
+                                            own.members(), own.sealing().keys()))
+                                    : Optional.empty());
+                }),
                 ended,
                 told);
     }
@@ -323,8 +326,8 @@ final class SimulatedMember {
 
     private void requestCertificate(Node.Role role, Consumer<Boolean> ended) {
         this.<Instant>ask(
-                (leader, reply) ->
-                        reply.accept(Optional.of(leader.machine().clock()).filter(_ -> roleAt(leader) == role)),
+                (leader, reply) -> reply.accept(
+                        roleAt(leader) == role ? Optional.of(leader.machine().clock()) : Optional.empty()),
                 ended,
                 issued -> ended.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
                         && write(() -> {

@@ -255,7 +255,9 @@ final class SimulatedVolumes {
                         .or(() -> invariants
                                 .diskOf(source.node())
                                 .send(order.name(), receive.transfer(), isLast, machine));
-                sent.filter(_ -> isLast).ifPresent(whole -> arrived.put(key, whole));
+                if (isLast) {
+                    sent.ifPresent(whole -> arrived.put(key, whole));
+                }
                 jobs.put(
                         job,
                         Optional.of(
@@ -277,6 +279,10 @@ final class SimulatedVolumes {
                         && own.send()
                                 .filter(send -> send.transfer().equals(transfer) && (send.isLast() || !isLast))
                                 .isPresent());
-        return copy(name).filter(_ -> isOrdered && network.reaches(to, machine) && !world.happens(FAILURES_PER_MILLE));
+        boolean arrives = copy(name).isPresent()
+                && isOrdered
+                && network.reaches(to, machine)
+                && !world.happens(FAILURES_PER_MILLE);
+        return arrives ? copy(name) : Optional.empty();
     }
 }

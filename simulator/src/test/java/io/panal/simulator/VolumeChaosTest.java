@@ -134,23 +134,22 @@ class VolumeChaosTest {
             String volume = any(VOLUMES);
             switch (chance.nextInt(20)) {
                 case 0, 1, 2 -> ask(user.deploy(spec));
-                case 3 ->
-                    swarm.view()
-                            .serviceNamed(spec.name())
-                            .filter(_ -> !spec.name().equals("db"))
-                            .ifPresent(known -> {
-                                ask(new Command.RemoveService(known.id()));
-                                ask(new Command.CreateService(new Id<>(world.freshName()), spec, ""));
-                            });
+                case 3 -> {
+                    if (!spec.name().equals("db")) {
+                        swarm.view().serviceNamed(spec.name()).ifPresent(known -> {
+                            ask(new Command.RemoveService(known.id()));
+                            ask(new Command.CreateService(new Id<>(world.freshName()), spec, ""));
+                        });
+                    }
+                }
                 case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
                 case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
                 case 9 -> ask(new Command.ChangeVolume(volume, new VolumeRequest.Cancel()));
-                case 10 ->
-                    swarm.view()
-                            .volumeNamed(volume)
-                            .filter(_ -> volume.startsWith("shard"))
-                            .map(user::forget)
-                            .ifPresent(this::ask);
+                case 10 -> {
+                    if (volume.startsWith("shard")) {
+                        swarm.view().volumeNamed(volume).map(user::forget).ifPresent(this::ask);
+                    }
+                }
                 case 11 ->
                     ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
                 default -> ask(user.move(volume, any(swarm.machines())));

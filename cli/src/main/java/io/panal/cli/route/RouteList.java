@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `route ls`.
@@ -54,12 +53,11 @@ final class RouteList implements Subcommand.Action {
             row.put("Ready", isRoute ? Long.toString(route.number("Ready")) : "");
             row.put("Issuer", route.text("Issuer"));
             row.put("Expires", route.text("End").replaceFirst("T.*", ""));
+            String idle = route.isTrue("Asleep") ? "asleep" : "no task is ready";
+            String serving = route.has("End") ? "ok" : "getting a certificate";
             row.put(
                     "Status",
-                    SwarmRoutes.trouble(route, session.now())
-                            .or(() -> Optional.of(route.isTrue("Asleep") ? "asleep" : "no task is ready")
-                                    .filter(_ -> route.number("Ready") == 0))
-                            .orElse(route.has("End") ? "ok" : "getting a certificate"));
+                    SwarmRoutes.trouble(route, session.now()).orElse(route.number("Ready") == 0 ? idle : serving));
             if (isRoute || !arguments.isOn("quiet")) {
                 rows.add(row);
             }

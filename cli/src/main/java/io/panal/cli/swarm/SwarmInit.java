@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// `swarm init`.
 final class SwarmInit implements Subcommand.Action {
@@ -79,9 +80,8 @@ final class SwarmInit implements Subcommand.Action {
         List<String> pools = new ArrayList<>();
         for (String value : arguments.all("default-addr-pool")) {
             for (String pool : value.split(",", -1)) {
-                pools.add(Subnet.parse(pool.strip())
-                        .filter(_ -> pool.contains("/"))
-                        .map(Subnet::toString)
+                Optional<Subnet> subnet = pool.contains("/") ? Subnet.parse(pool.strip()) : Optional.empty();
+                pools.add(subnet.map(Subnet::toString)
                         .orElseThrow(() -> arguments.invalid(
                                 "default-addr-pool", value, "invalid string being converted to CIDR: " + pool)));
             }

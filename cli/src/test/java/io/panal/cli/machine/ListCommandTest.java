@@ -36,7 +36,7 @@ class ListCommandTest {
                     plan.name(),
                     Optional.of(machine),
                     state,
-                    Optional.of(new ReportedEngine(version, "manager", "")).filter(facts -> !version.isEmpty()),
+                    version.isEmpty() ? Optional.empty() : Optional.of(new ReportedEngine(version, "manager", "")),
                     "",
                     Duration.ofMillis(12));
         } catch (java.io.IOException wrong) {

@@ -54,11 +54,8 @@ public record DockerContexts(Path configuration) {
                 keys.resolve("ca.pem"),
                 keys.resolve("cert.pem"),
                 keys.resolve("key.pem"));
-        return DaemonAddress.parse(
-                endpoint.text("Host"),
-                Optional.of(tls)
-                        .filter(_ ->
-                                !tls.verify() || Files.exists(tls.authority()) || Files.exists(tls.certificate())));
+        boolean usesTls = !tls.verify() || Files.exists(tls.authority()) || Files.exists(tls.certificate());
+        return DaemonAddress.parse(endpoint.text("Host"), usesTls ? Optional.of(tls) : Optional.empty());
     }
 
     /// A zip file for `docker context import`.

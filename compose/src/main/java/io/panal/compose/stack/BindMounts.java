@@ -214,7 +214,7 @@ final class BindMounts {
                 target(mount),
                 mount.says("read_only"),
                 "",
-                Optional.of(options).filter(_ -> mount.has("bind")),
+                mount.has("bind") ? Optional.of(options) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());

@@ -44,7 +44,7 @@ final class ProjectObjects {
     /// The name in the swarm: from the file, or with the stack's name, such as `shop_data`.
     String fullName(String name) {
         return Optional.ofNullable(parts.get(name))
-                .flatMap(part -> part.text("name").or(() -> Optional.of(name).filter(_ -> isOutside(part))))
+                .flatMap(part -> part.text("name").or(() -> isOutside(part) ? Optional.of(name) : Optional.empty()))
                 .orElse(stack + "_" + name);
     }
 

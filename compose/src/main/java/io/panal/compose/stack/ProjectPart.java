@@ -71,7 +71,7 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
     Optional<Boolean> flag(String key) {
         return read(key, "true or false", text -> {
             String word = text.toLowerCase(Locale.ROOT);
-            return TRUE.contains(word) ? Optional.of(true) : Optional.of(false).filter(_ -> FALSE.contains(word));
+            return TRUE.contains(word) || FALSE.contains(word) ? Optional.of(TRUE.contains(word)) : Optional.empty();
         });
     }
 

@@ -34,7 +34,7 @@ final class StackPorts {
             }
             int first = Integer.parseInt(found.group(1));
             int last = found.group(2) == null ? first : Integer.parseInt(found.group(2));
-            return Optional.of(new Range(first, last)).filter(range -> first <= last && last <= LARGEST);
+            return first <= last && last <= LARGEST ? Optional.of(new Range(first, last)) : Optional.empty();
         }
     }
 

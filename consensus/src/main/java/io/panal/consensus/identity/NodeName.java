@@ -30,9 +30,10 @@ public record NodeName(String nodeId, NodeRole role, String clusterId) {
         }
         String nodeId = parts.getOrDefault("CN", "");
         String clusterId = parts.getOrDefault("O", "");
-        return NodeRole.ofUnit(parts.getOrDefault("OU", ""))
-                .filter(_ -> !nodeId.isEmpty() && !clusterId.isEmpty())
-                .map(role -> new NodeName(nodeId, role, clusterId));
+        if (nodeId.isEmpty() || clusterId.isEmpty()) {
+            return Optional.empty();
+        }
+        return NodeRole.ofUnit(parts.getOrDefault("OU", "")).map(role -> new NodeName(nodeId, role, clusterId));
     }
 
     /// Returns the name of a connection's peer; empty if it sent no certificate.

@@ -215,7 +215,10 @@ final class MemberWatch implements MemberEvents {
             halt(full.get());
             return;
         }
-        consensus.division().filter(_ -> !gone).ifPresent(division -> {
+        consensus.division().ifPresent(division -> {
+            if (gone) {
+                return;
+            }
             LifeCycle.State state = division.getInfo().getLifeCycleState();
             boolean closed = state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
             if (checkRemoval(division, closed)) {

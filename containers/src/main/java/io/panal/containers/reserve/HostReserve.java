@@ -172,8 +172,9 @@ public final class HostReserve {
         if (Math.min(limit - share.used(), host.left()) > PROCESSES_OF_START) {
             return List.of();
         }
-        Optional<Tenant> largest =
-                largest(group -> groups.processes(group).used()).filter(_ -> share.used() > host.used() / 5);
+        Optional<Tenant> largest = share.used() > host.used() / 5
+                ? largest(group -> groups.processes(group).used())
+                : Optional.empty();
         return List.of(Condition.critical(
                 Kind.PROCESSES,
                 "processes have run out: %d of %d are in use, %d of them by containers%s"

@@ -80,11 +80,10 @@ public record RuntimeProcess(
     public ObjectNode json() {
         var process = JsonMapper.shared().createObjectNode();
         process.put("terminal", terminal);
-        terminalSize
-                .filter(_ -> terminal)
-                .ifPresent(size -> process.putObject("consoleSize")
-                        .put("height", size.rows())
-                        .put("width", size.columns()));
+        if (terminal) {
+            terminalSize.ifPresent(size ->
+                    process.putObject("consoleSize").put("height", size.rows()).put("width", size.columns()));
+        }
         var user = process.putObject("user");
         user.put("uid", identity.uid()).put("gid", identity.gid());
         var groups = user.putArray("additionalGids");

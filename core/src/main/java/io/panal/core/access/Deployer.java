@@ -244,17 +244,21 @@ public record Deployer(User user, View view) {
                 .or(() -> ofSize(spec))
                 .or(() -> AllowedFields.forbidden(spec, AllowedFields.OF_NETWORK)
                         .or(() -> AllowedFields.forbidden(spec.labels()))
-                        .or(() -> Optional.of("another Driver than overlay")
-                                .filter(_ -> !spec.driver().equals("overlay")))
-                        .or(() -> spec.options().keySet().stream()
-                                .filter(key -> !key.equals("encrypted"))
-                                .findFirst()
-                                .map("Options "::concat))
-                        .or(() -> Optional.of("more than %d networks in a stack".formatted(NETWORKS_MAX))
-                                .filter(_ -> inStack(view.networks().all(), spec.labels())
-                                                .count()
-                                        >= NETWORKS_MAX))
+                        .or(() -> forbiddenPart(spec))
                         .map(this::onlyAdministrators));
+    }
+
+    private Optional<String> forbiddenPart(Network.NetworkSpec spec) {
+        if (!spec.driver().equals("overlay")) {
+            return Optional.of("another Driver than overlay");
+        }
+        for (String key : spec.options().keySet()) {
+            if (!key.equals("encrypted")) {
+                return Optional.of("Options " + key);
+            }
+        }
+        boolean isFull = inStack(view.networks().all(), spec.labels()).count() >= NETWORKS_MAX;
+        return isFull ? Optional.of("more than %d networks in a stack".formatted(NETWORKS_MAX)) : Optional.empty();
     }
 
     /// A secret or a config.
@@ -270,11 +274,13 @@ public record Deployer(User user, View view) {
         return ofName(name, labels)
                 .or(() -> ofSize(labels))
                 .or(() -> AllowedFields.forbidden(labels)
-                        .or(() -> Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
+                        .or(() -> isTooMuch
+                                ? Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
                                         .formatted(FILES_MAX, FILE_BYTES_MAX >> 20))
-                                .filter(_ -> isTooMuch))
-                        .or(() -> Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
-                                .filter(_ -> isRepository(name, Stacks.of(labels))))
+                                : Optional.empty())
+                        .or(() -> isRepository(name, Stacks.of(labels))
+                                ? Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
+                                : Optional.empty())
                         .map(this::onlyAdministrators));
     }
 

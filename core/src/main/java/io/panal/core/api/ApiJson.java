@@ -265,7 +265,7 @@ public final class ApiJson {
         }
         node.set("Status", without("Reason", own.status()));
         addMembership(node, own);
-        own.managerAddress().filter(_ -> own.membership().hasVote()).ifPresent(address -> {
+        if (own.managerAddress().isPresent() && own.membership().hasVote()) {
             ObjectNode manager = node.putObject("ManagerStatus");
             if (standing.leader().filter(own.id()::equals).isPresent()) {
                 manager.put("Leader", true);
@@ -273,8 +273,8 @@ public final class ApiJson {
             manager.put(
                     "Reachability",
                     manager.has("Leader") || own.membership().reachable() ? "reachable" : "unreachable");
-            manager.put("Addr", address);
-        });
+            manager.put("Addr", own.managerAddress().get());
+        }
         return node;
     }
 

@@ -36,9 +36,9 @@ public record ChangedFields(String object, String stack, List<String> fields) {
                 created(create.spec().name(), create.spec().labels());
             case Command.UpdateService update -> {
                 Optional<Service> service = view.services().find(update.id());
-                ServiceSpec next = service.filter(_ -> update.rollback())
-                        .flatMap(Service::previousSpec)
-                        .orElse(update.spec());
+                ServiceSpec next = update.rollback()
+                        ? service.flatMap(Service::previousSpec).orElse(update.spec())
+                        : update.spec();
                 yield between(
                         service.map(Service::spec),
                         next.withScaledCount(
@@ -49,9 +49,9 @@ public record ChangedFields(String object, String stack, List<String> fields) {
             case Command.UpdateCluster update -> between(view.cluster().map(Cluster::spec), update.spec());
             case Command.PutUser put ->
                 between(
-                        view.users()
-                                .find(put.user().id())
-                                .filter(_ -> !put.user().isRemoved()),
+                        put.user().isRemoved()
+                                ? Optional.empty()
+                                : view.users().find(put.user().id()),
                         put.user());
             case Command.UpdateSecret update ->
                 between(

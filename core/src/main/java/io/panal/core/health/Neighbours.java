@@ -39,9 +39,8 @@ public final class Neighbours {
     /// @param source the address from which the node's session comes
     public Surroundings around(Node node, String source, Duration clockAhead) {
         int at = Collections.binarySearch(ring, node, Comparator.comparing(Node::id));
-        List<Surroundings.Peer> peers = IntStream.rangeClosed(-EACH_WAY, EACH_WAY)
-                .filter(_ -> at >= 0)
-                .map(step -> Math.floorMod(at + step, ring.size()))
+        IntStream steps = at < 0 ? IntStream.empty() : IntStream.rangeClosed(-EACH_WAY, EACH_WAY);
+        List<Surroundings.Peer> peers = steps.map(step -> Math.floorMod(at + step, ring.size()))
                 .filter(place -> place != at)
                 .distinct()
                 .mapToObj(place -> peer(ring.get(place)))

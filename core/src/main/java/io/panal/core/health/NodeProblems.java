@@ -174,10 +174,12 @@ final class NodeProblems {
                         .filter(own -> own.kind() == Kind.CLOCK)
                         .limit(1))
                 .toList();
+        if (differing.size() * 2 <= ready.size()) {
+            return Optional.empty();
+        }
         return seen.view()
                 .nodes()
                 .find(seen.leader())
-                .filter(_ -> differing.size() * 2 > ready.size())
                 .map(leader -> Problem.reportedBy(
                         Problem.Subject.of(leader),
                         differing.getFirst().withCause("its clock differs from those of most other nodes")));

@@ -26,16 +26,17 @@ final class PeerProblems {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
             for (Condition own : node.conditions()) {
-                Optional.of(own)
-                        .filter(_ -> own.kind() == Kind.PEERS && !own.subject().isEmpty())
-                        .flatMap(_ -> view.nodes().find(new Id<>(own.subject())))
-                        .filter(peer -> peer.status().state() == Node.State.READY)
-                        .ifPresent(peer -> {
-                            broken.computeIfAbsent(node.id(), _ -> new TreeMap<>())
-                                    .put(peer.id(), own);
-                            broken.computeIfAbsent(peer.id(), _ -> new TreeMap<>())
-                                    .putIfAbsent(node.id(), own);
-                        });
+                if (own.kind() == Kind.PEERS && !own.subject().isEmpty()) {
+                    view.nodes()
+                            .find(new Id<>(own.subject()))
+                            .filter(peer -> peer.status().state() == Node.State.READY)
+                            .ifPresent(peer -> {
+                                broken.computeIfAbsent(node.id(), _ -> new TreeMap<>())
+                                        .put(peer.id(), own);
+                                broken.computeIfAbsent(peer.id(), _ -> new TreeMap<>())
+                                        .putIfAbsent(node.id(), own);
+                            });
+                }
             }
         }
         List<Node> suspects = broken.keySet().stream()

@@ -142,20 +142,19 @@ public final class Problems {
         stateBackup(cluster, seen)
                 .ifPresent(cause -> found.add(
                         Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
-        cluster.authority()
-                .rotation()
-                .filter(_ -> seen.hasLasted(changed, Duration.ofMinutes(2)))
-                .ifPresent(next -> {
-                    Stream<Node> late = seen.view().nodes().all().stream()
-                            .filter(node -> node.description()
-                                    .filter(said -> said.tlsInfo().isIssuedAs(next.tlsInfo()))
-                                    .isEmpty());
-                    found.add(Condition.warning(
-                            Kind.CERTIFICATES,
-                            "the change of the root certificate waits for "
-                                    + some(late.map(Node::hostname).toList()),
-                            "start these nodes, or remove them"));
-                });
+        if (seen.hasLasted(changed, Duration.ofMinutes(2))) {
+            cluster.authority().rotation().ifPresent(next -> {
+                Stream<Node> late = seen.view().nodes().all().stream()
+                        .filter(node -> node.description()
+                                .filter(said -> said.tlsInfo().isIssuedAs(next.tlsInfo()))
+                                .isEmpty());
+                found.add(Condition.warning(
+                        Kind.CERTIFICATES,
+                        "the change of the root certificate waits for "
+                                + some(late.map(Node::hostname).toList()),
+                        "start these nodes, or remove them"));
+            });
+        }
         return found.stream()
                 .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.dated(changed))))
                 .toList();

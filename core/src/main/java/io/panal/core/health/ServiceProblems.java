@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Services that do not run as they should; one problem for each, however many tasks it concerns.
 final class ServiceProblems {
@@ -225,9 +226,8 @@ final class ServiceProblems {
         if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? UNPLACED : START)) {
             return Optional.empty();
         }
-        Optional<Node> lost = missed.stream()
-                .filter(_ -> !head.isAssigned())
-                .filter(node -> volumes.isEmpty()
+        Stream<Node> suspects = head.isAssigned() ? Stream.empty() : missed.stream();
+        Optional<Node> lost = suspects.filter(node -> volumes.isEmpty()
                         ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();

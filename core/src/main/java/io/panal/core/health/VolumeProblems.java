@@ -84,10 +84,9 @@ final class VolumeProblems {
 
     /// @param what a format for its node's name
     private Optional<Condition> unusable(String what, String cure) {
-        Instant stamp = owner.filter(_ -> volume.condition().state() != Volume.State.MISSING)
-                .map(Node::meta)
-                .orElse(volume.meta())
-                .updatedAt();
+        Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
+                ? owner.get().meta().updatedAt()
+                : volume.meta().updatedAt();
         return Optional.of(Condition.critical(
                         Kind.VOLUMES,
                         "volume %s %s"

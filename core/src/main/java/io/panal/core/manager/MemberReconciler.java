@@ -103,10 +103,10 @@ final class MemberReconciler {
         Phase ofManager = member.isPresent() ? Phase.VOTER : Phase.JOINING;
         Phase ofWorker = mayVote ? Phase.LEAVING : Phase.WORKER;
         Phase phase = node.isManager() ? ofManager : ofWorker;
-        Optional<LogId> dismissed = known.member()
-                .filter(_ -> !known.member().equals(member))
-                .or(() ->
-                        known.report().flatMap(Membership.Report::log).filter(_ -> isCertain && phase == Phase.WORKER))
+        Optional<LogId> replaced = known.member().equals(member) ? Optional.empty() : known.member();
+        Optional<LogId> leftOver =
+                isCertain && phase == Phase.WORKER ? known.report().flatMap(Membership.Report::log) : Optional.empty();
+        Optional<LogId> dismissed = replaced.or(() -> leftOver)
                 // A log of another generation may have the only copy of some changes.
                 .filter(log -> log.generation() == voters.generation())
                 .or(known::dismissed);

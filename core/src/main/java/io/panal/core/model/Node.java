@@ -147,7 +147,7 @@ public record Node(
 
     /// A node that has become a worker loses its manager's address.
     public Node observedAs(Membership next) {
-        Optional<String> address = managerAddress.filter(_ -> next.phase() != Membership.Phase.WORKER);
+        Optional<String> address = next.phase() == Membership.Phase.WORKER ? Optional.empty() : managerAddress;
         return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next), specSince);
     }
 
@@ -169,7 +169,8 @@ public record Node(
 
     /// What keeps the node from the role in its spec, for a user; empty if nothing does.
     public String waitsFor() {
-        Optional<Membership.Report> report = membership().report().filter(_ -> status.state() == State.READY);
+        Optional<Membership.Report> report =
+                status.state() == State.READY ? membership().report() : Optional.empty();
         String problem = report.map(Membership.Report::problem).orElse("");
         return switch (membership().phase()) {
             case WORKER, VOTER -> problem;
@@ -188,8 +189,10 @@ public record Node(
 
     /// What the node finds wrong with its host; empty while it is not ready, because its last report may be old.
     public List<Condition> conditions() {
-        return observed.filter(_ -> status.state() == State.READY)
-                .flatMap(Membership::report)
+        if (status.state() != State.READY) {
+            return List.of();
+        }
+        return observed.flatMap(Membership::report)
                 .map(Membership.Report::conditions)
                 .orElse(List.of());
     }

@@ -130,8 +130,10 @@ public record Service(
     }
 
     private Optional<Scaling> scalingUnder(ServiceSpec next) {
-        return scaling.filter(_ -> next.scalePolicy().isPresent())
-                .map(own -> own.withBaseVersion(0))
+        if (scaling.isEmpty() || next.scalePolicy().isEmpty()) {
+            return Optional.empty();
+        }
+        return scaling.map(own -> own.withBaseVersion(0))
                 .map(own -> next.scalePolicy().equals(spec.scalePolicy()) ? own : own.withOverload(Optional.empty()));
     }
 
@@ -311,12 +313,13 @@ public record Service(
 
     /// The spec to which the update that is under way returns by itself if it fails.
     public Optional<ServiceSpec> fallback() {
-        return previousSpec.filter(_ -> updateStatus
+        boolean mayRollBack = updateStatus
                         .filter(status -> status.state() == UpdateState.UPDATING)
                         .isPresent()
                 && spec.updateConfig()
                         .filter(update -> update.failureAction() == ServiceSpec.FailureAction.ROLLBACK)
-                        .isPresent());
+                        .isPresent();
+        return mayRollBack ? previousSpec : Optional.empty();
     }
 
     /// The progress of an update.

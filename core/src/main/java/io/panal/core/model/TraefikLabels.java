@@ -187,8 +187,9 @@ final class TraefikLabels {
 
     private int port(Map<String, String> router) {
         String service = router.get("service");
+        Optional<Integer> onlyPort = ports.size() == 1 ? ports.values().stream().findFirst() : Optional.empty();
         Optional<Integer> port = (service == null
-                        ? ports.values().stream().findFirst().filter(_ -> ports.size() == 1)
+                        ? onlyPort
                         : Optional.ofNullable(ports.get(local(service.toLowerCase(Locale.ROOT)))))
                 .filter(number -> number > 0 && number <= 65_535);
         if (port.isEmpty()) {

@@ -164,8 +164,7 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
     private Definition definition(String name, ServiceSpec user) {
         // The state may still have the user's former spec.
         List<ServiceSpec> owners = Stream.concat(
-                        Stream.of(user)
-                                .filter(_ -> RouteLink.DEFINES.namesOf(user).anyMatch(name::equals)),
+                        RouteLink.DEFINES.namesOf(user).anyMatch(name::equals) ? Stream.of(user) : Stream.empty(),
                         services.apply(RouteLink.DEFINES, name).stream()
                                 .filter(other -> !other.name().equals(user.name())))
                 .toList();
@@ -222,6 +221,6 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
         return Stream.of(asker.labels().getOrDefault(STACK, "") + "_" + name, name)
                 .filter(full -> called.stream().anyMatch(other -> other.name().equals(full)))
                 .findFirst()
-                .or(() -> near.stream().findFirst().filter(_ -> near.size() == 1));
+                .or(() -> near.size() == 1 ? Optional.of(near.getFirst()) : Optional.empty());
     }
 }

@@ -236,9 +236,9 @@ final class Indexes {
         Stream<String> named = service.spec().wantedNetworks().stream().map(TaskSpec.NetworkTarget::target);
         Stream<String> given = service.endpoint().virtualIps().stream()
                 .map(vip -> vip.networkId().value());
-        Stream<String> ingress = Stream.of(INGRESS)
-                .filter(_ -> !service.spec().ingressPorts().isEmpty()
-                        || service.spec().labels().containsKey(Label.HTTPS.key()));
+        boolean isPublished = !service.spec().ingressPorts().isEmpty()
+                || service.spec().labels().containsKey(Label.HTTPS.key());
+        Stream<String> ingress = isPublished ? Stream.of(INGRESS) : Stream.empty();
         return Stream.of(named, given, ingress).flatMap(each -> each).distinct().toList();
     }
 
@@ -300,17 +300,14 @@ final class Indexes {
     }
 
     private static List<String> standing(Node node) {
+        boolean hasLog = node.actsAsManager()
+                || node.membership().report().flatMap(Membership.Report::log).isPresent();
         return Stream.of(
-                        Stream.of(MANAGER).filter(_ -> node.isManager()),
-                        Stream.of(IMPAIRED).filter(_ -> node.isImpaired()),
-                        Stream.of(WITH_LOG)
-                                .filter(_ -> node.actsAsManager()
-                                        || node.membership()
-                                                .report()
-                                                .flatMap(Membership.Report::log)
-                                                .isPresent()),
-                        node.managerAddress().stream().map(_ -> ENLISTED))
-                .flatMap(keys -> keys)
+                        node.isManager() ? MANAGER : "",
+                        node.isImpaired() ? IMPAIRED : "",
+                        hasLog ? WITH_LOG : "",
+                        node.managerAddress().isPresent() ? ENLISTED : "")
+                .filter(key -> !key.isEmpty())
                 .toList();
     }
 }

@@ -115,17 +115,22 @@ public final class VolumeWriters {
                 next.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0 && !next.isAsleep();
         return VolumeUse.all(next)
                 .filter(use -> use.isWritable() && !isIdle)
-                .flatMap(use -> severalTasks(next, use, view)
-                        .filter(_ -> Optional.ofNullable(former.get(use.name()))
-                                .map(VolumeUse::isPinned)
-                                .orElseGet(
-                                        () -> !hasSharers(next, view) && !(isIncomplete(next) && !hasRun(next, view))))
-                        .or(() -> rivals(next, use, view)
-                                .filter(rival -> !(wasActive && former.containsKey(use.name()))
-                                        && !mayJoin(next, rival.service()))
-                                .findFirst()
-                                .map(Rival::advice))
-                        .stream())
+                .flatMap(use -> {
+                    Optional<String> several = severalTasks(next, use, view);
+                    boolean isRefused = several.isPresent()
+                            && Optional.ofNullable(former.get(use.name()))
+                                    .map(VolumeUse::isPinned)
+                                    .orElseGet(() ->
+                                            !hasSharers(next, view) && !(isIncomplete(next) && !hasRun(next, view)));
+                    if (isRefused) {
+                        return several.stream();
+                    }
+                    return rivals(next, use, view)
+                            .filter(rival ->
+                                    !(wasActive && former.containsKey(use.name())) && !mayJoin(next, rival.service()))
+                            .limit(1)
+                            .map(Rival::advice);
+                })
                 .findFirst();
     }
 
@@ -153,12 +158,12 @@ public final class VolumeWriters {
     /// The same for a new service that could not be refused, because the rest of its file was not known.
     private static Optional<String> severalNewTasks(Service service, View view) {
         // All slots have the same scattered volumes, and this runs for each waiting task.
-        return Stream.of(service)
+        Optional<String> several = Stream.of(service)
                 .filter(VolumeWriters::isIncomplete)
                 .flatMap(own -> VolumeUse.of(own, own.spec().taskTemplate(), 1).stream())
                 .flatMap(use -> severalTasks(service, use, view).stream())
-                .findFirst()
-                .filter(_ -> !hasRun(service, view) && !hasSharers(service, view));
+                .findFirst();
+        return several.isPresent() && !hasRun(service, view) && !hasSharers(service, view) ? several : Optional.empty();
     }
 
     private static boolean hasRun(Service service, View view) {

@@ -22,8 +22,9 @@ class CustodyTest {
                         Volume.State.valueOf(state.toUpperCase(Locale.ROOT)),
                         words.contains("moved") ? "transfer" : "",
                         List.of(),
-                        Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
-                                .filter(_ -> words.contains("leaving")),
+                        words.contains("leaving")
+                                ? Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
+                                : Optional.empty(),
                         Optional.empty(),
                         Optional.empty());
         };

@@ -85,10 +85,13 @@ class LastOrdersTest {
     }
 
     private List<String> some(String name) {
-        return IntStream.range(0, 8)
-                .filter(_ -> chance.nextBoolean())
-                .mapToObj(number -> name + number)
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (int number = 0; number < 8; number++) {
+            if (chance.nextBoolean()) {
+                names.add(name + number);
+            }
+        }
+        return List.copyOf(names);
     }
 
     private NetworkOrders.Overlay overlay(String id) {

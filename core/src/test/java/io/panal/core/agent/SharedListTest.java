@@ -33,7 +33,8 @@ class SharedListTest {
             boolean shrinks = round / 25 % 2 == 1;
             for (int left = chance.nextInt(round % 5 == 0 ? 3000 : 4); left > 0; left--) {
                 String key = Integer.toString(chance.nextInt(1000));
-                changes.put(key, Optional.of(new Entry(key, chance.nextInt(4))).filter(_ -> !shrinks));
+                var drawn = new Entry(key, chance.nextInt(4));
+                changes.put(key, shrinks ? Optional.empty() : Optional.of(drawn));
             }
             changes.forEach((key, next) -> model.compute(key, (_, _) -> next.orElse(null)));
             pages = pages.with(changes);
@@ -62,8 +63,10 @@ class SharedListTest {
         all.clear();
         all.put("key5000", Optional.empty());
         AtomicInteger reads = new AtomicInteger();
-        Function<Entry, Optional<Entry>> counting =
-                entry -> Optional.of(entry).filter(_ -> reads.incrementAndGet() > 0);
+        Function<Entry, Optional<Entry>> counting = entry -> {
+            reads.incrementAndGet();
+            return Optional.of(entry);
+        };
 
         var difference = Difference.between(
                 new SharedList<>(before, counting), new SharedList<>(before.with(all), counting), Entry::key);

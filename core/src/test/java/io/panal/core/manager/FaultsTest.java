@@ -80,9 +80,11 @@ class FaultsTest {
         switch (chance.nextInt(13)) {
             case 0, 1 -> create(chance);
             case 2, 3, 4 -> some.ifPresent(service -> update(service, chance));
-            case 5 ->
-                some.filter(_ -> services.size() > 3)
-                        .ifPresent(service -> cluster.ask(new Command.RemoveService(service.id())));
+            case 5 -> {
+                if (services.size() > 3) {
+                    some.ifPresent(service -> cluster.ask(new Command.RemoveService(service.id())));
+                }
+            }
             case 6 -> node.isUp = false;
             case 7, 8 -> revive(node);
             case 9 -> cluster.updateNode(node.id, Node.Availability.values()[chance.nextInt(3)]);

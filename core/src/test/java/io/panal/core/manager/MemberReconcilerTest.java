@@ -57,8 +57,7 @@ class MemberReconcilerTest {
         after(new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
 
         assertThat(other().phase()).isEqualTo(Phase.WORKER);
-        assertThat(other().dismissed())
-                .isEqualTo(Optional.of(new LogId("node1", 1)).filter(_ -> isDismissed));
+        assertThat(other().dismissed()).isEqualTo(isDismissed ? Optional.of(new LogId("node1", 1)) : Optional.empty());
     }
 
     @Test

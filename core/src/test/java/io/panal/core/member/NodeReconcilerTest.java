@@ -100,7 +100,7 @@ class NodeReconcilerTest {
     }
 
     private static Optional<String> given(String text) {
-        return Optional.of(text).filter(_ -> !text.equals("-"));
+        return text.equals("-") ? Optional.empty() : Optional.of(text);
     }
 
     private static Optional<LogId> log(String text) {

@@ -120,10 +120,9 @@ public final class Caller {
     public String name() {
         if (name.isEmpty()) {
             Exchange exchange = call.exchange();
+            Optional<String> relayed = isRelayed ? exchange.header(HEADER) : Optional.empty();
             name = Printable.line(
-                    exchange.header(HEADER)
-                            .filter(_ -> isRelayed)
-                            .or(() -> exchange.account().map(id -> "unix:" + account(id)))
+                    relayed.or(() -> exchange.account().map(id -> "unix:" + account(id)))
                             .or(() -> exchange.certificate()
                                     .map(own -> "tls:"
                                             + own.getSubjectX500Principal()

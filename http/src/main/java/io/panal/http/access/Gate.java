@@ -158,9 +158,11 @@ public final class Gate {
     }
 
     private static Optional<Stored<?>> objectOf(Caller caller, View view) {
-        Optional<Stored<?>> found = caller.operation()
-                .filter(_ -> !caller.object().isEmpty())
-                .flatMap(operation -> Lookup.find(operation.subject(), caller.object(), view));
+        if (caller.object().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Stored<?>> found =
+                caller.operation().flatMap(operation -> Lookup.find(operation.subject(), caller.object(), view));
         found.ifPresent(object ->
                 caller.note(new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
         return found;
@@ -191,10 +193,11 @@ public final class Gate {
             throw new HttpRefusal(503, unrecorded.get() + ". Until then, only administrators change anything here");
         }
         Operation operation = caller.operation().orElseThrow();
-        return object.filter(_ -> call.names().containsKey("id"))
-                .map(own -> own.id().value())
-                .map(id -> new Call(call.exchange(), call.version(), operation.path(id), Map.of("id", id)))
-                .orElse(call);
+        if (object.isEmpty() || !call.names().containsKey("id")) {
+            return call;
+        }
+        String id = object.get().id().value();
+        return new Call(call.exchange(), call.version(), operation.path(id), Map.of("id", id));
     }
 
     private static List<String> labelFilters(Call call) throws HttpRefusal {
@@ -230,13 +233,15 @@ public final class Gate {
         }
         Optional<String> why = right != Operation.Right.DEPLOY
                 ? Optional.empty()
-                : object.flatMap(new Deployer(user, sight.view())::ofUse)
-                        .or(() -> Optional.of(
-                                        "user %1$s may only view: an administrator can grant more with `panal user update %1$s --deploy STACK`"
-                                                .formatted(user.name()))
-                                .filter(_ -> user.rights().deploy().isEmpty()));
+                : object.flatMap(new Deployer(user, sight.view())::ofUse);
         if (why.isPresent()) {
             throw new HttpRefusal(403, why.get());
+        }
+        if (right == Operation.Right.DEPLOY && user.rights().deploy().isEmpty()) {
+            throw new HttpRefusal(
+                    403,
+                    "user %1$s may only view: an administrator can grant more with `panal user update %1$s --deploy STACK`"
+                            .formatted(user.name()));
         }
     }
 

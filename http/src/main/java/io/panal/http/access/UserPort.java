@@ -77,9 +77,8 @@ public final class UserPort implements AutoCloseable {
     ///
     /// @return whether it should be open
     public synchronized boolean follow() {
-        Optional<Served> wanted = state.copy()
-                .filter(_ -> !isClosed)
-                .flatMap(View::userAuthority)
+        Optional<View> view = isClosed ? Optional.empty() : state.copy();
+        Optional<Served> wanted = view.flatMap(View::userAuthority)
                 .map(authority -> new Served(
                         authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
         try {
@@ -116,7 +115,9 @@ public final class UserPort implements AutoCloseable {
     }
 
     private void stop() {
-        served.filter(_ -> !isClosed).ifPresent(_ -> host.firewall().accept(Optional.empty()));
+        if (served.isPresent() && !isClosed) {
+            host.firewall().accept(Optional.empty());
+        }
         served = Optional.empty();
         try {
             if (server.isPresent()) {

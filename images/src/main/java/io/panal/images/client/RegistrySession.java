@@ -99,7 +99,9 @@ final class RegistrySession {
         call.headers().forEach(request::header);
         // An upload's address may be on another host, which must not get the login.
         boolean isOurs = url.getAuthority().equals(endpoint.base().getAuthority());
-        authorization.filter(_ -> isOurs).ifPresent(value -> request.header("Authorization", value));
+        if (isOurs) {
+            authorization.ifPresent(value -> request.header("Authorization", value));
+        }
         return request;
     }
 

@@ -187,7 +187,8 @@ public final class WebClient implements AutoCloseable {
         RegistryCertificates own =
                 directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.in(directory.get());
         List<CertificateFile> system = trust.isChecked() ? outside.authorities().files() : List.of();
-        var route = new Route(proxy, directory.filter(_ -> !own.equals(RegistryCertificates.NONE)), trust.isChecked());
+        var route = new Route(
+                proxy, own.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
         synchronized (clients) {
             Client known = clients.get(route);
             if (known == null || !known.system().equals(system) || !known.own().equals(own)) {

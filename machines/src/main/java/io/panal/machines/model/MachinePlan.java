@@ -32,7 +32,7 @@ public record MachinePlan(MachineName name, Driver driver, EngineOptions engine,
         return switch (driver) {
             case Driver.Local local -> Optional.of(local.subnet());
             case Driver.Virtual virtual ->
-                Optional.of(virtual.subnet()).filter(_ -> virtual.hypervisor() == Hypervisor.QEMU);
+                virtual.hypervisor() == Hypervisor.QEMU ? Optional.of(virtual.subnet()) : Optional.empty();
             case Driver.Generic _ -> Optional.empty();
         };
     }

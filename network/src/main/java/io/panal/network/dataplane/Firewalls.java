@@ -87,11 +87,13 @@ final class Firewalls {
                 .anyMatch(rule -> rule.text().contains("panal"));
         String cure = "Panal does not override its drop; before that, accept what shall pass in a rule with `panal`"
                 + " in its comment (see \"Your own drops\" in the manual)";
+        if (isKnown) {
+            return Optional.empty();
+        }
         return chain.droppingIpv4()
                 .or(() -> mayHaveRule(chain)
                         ? Optional.empty()
                         : Optional.of(chain.way().getLast()))
-                .filter(_ -> !isKnown)
                 .map(name -> new Closed(chain.name().beside(name), chain.hook(), cure, false));
     }
 

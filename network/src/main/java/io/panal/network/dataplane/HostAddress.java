@@ -33,7 +33,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         boolean isThere = sourceFor(address).equals(Optional.of(address))
                 || deviceOf(address).isPresent();
         if (isFixed || (isThere && !isStandIn)) {
-            return Optional.of(this).filter(_ -> isThere);
+            return isThere ? Optional.of(this) : Optional.empty();
         }
         Optional<NetworkInterface> first = Optional.ofNullable(NetworkInterface.getByName(device));
         Optional<HostAddress> onDevice = first.stream()

@@ -70,11 +70,10 @@ public final class HostAddresses {
     static List<Cidr> inUse(Netlink host) throws IOException {
         List<Cidr> taken = new ArrayList<>();
         Routes.addresses(host).forEach(held -> taken.add(new Cidr(held.address(), held.prefix())));
-        Routes.destinations(host)
-                .forEach(destination -> destination
-                        .network()
-                        .filter(_ -> destination.prefix() > 0)
-                        .ifPresent(network -> taken.add(new Cidr(network, destination.prefix()))));
+        Routes.destinations(host).stream()
+                .filter(destination -> destination.prefix() > 0)
+                .forEach(destination ->
+                        destination.network().ifPresent(network -> taken.add(new Cidr(network, destination.prefix()))));
         return taken;
     }
 }

@@ -143,11 +143,11 @@ public final class PeerProbes {
                 .map(Surroundings.Peer::hostname)
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return Optional.of(Condition.critical(
-                        Kind.PEERS,
-                        LOST + "all nodes that it tries: " + peers,
-                        links.getFirst().cure()))
-                .filter(_ -> links.size() > 1);
+        var isolated = Condition.critical(
+                Kind.PEERS,
+                LOST + "all nodes that it tries: " + peers,
+                links.getFirst().cure());
+        return links.size() > 1 ? Optional.of(isolated) : Optional.empty();
     }
 
     /// The own address keeps the packet from leaving by the default route while the overlay is missing.

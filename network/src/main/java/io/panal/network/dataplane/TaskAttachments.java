@@ -365,9 +365,10 @@ final class TaskAttachments {
     Optional<TaskNamespace.OutboundRoutes> outboundRoutes(TaskPlan plan) {
         if (plan.gatewayAddress().isPresent()) {
             TaskPlan.NextHop hop = new TaskPlan.NextHop(devices.gateway().own().address(), plan.gatewayDevice());
-            Optional<TaskNamespace.Ipv6Alias> alias = plan.gatewayAddress()
-                    .filter(_ -> hasAliases && !plan.task().hostPorts().isEmpty())
-                    .map(own -> alias(own, hop));
+            Optional<TaskNamespace.Ipv6Alias> alias =
+                    hasAliases && !plan.task().hostPorts().isEmpty()
+                            ? plan.gatewayAddress().map(own -> alias(own, hop))
+                            : Optional.empty();
             return Optional.of(new TaskNamespace.OutboundRoutes(List.of(hop), false, replyRouting, alias));
         }
         List<TaskPlan.NextHop> ofHostNetworks = plan.nextHops();

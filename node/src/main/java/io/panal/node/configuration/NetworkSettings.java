@@ -73,9 +73,9 @@ final class NetworkSettings {
         return bridge.or(() -> part)
                 .map(whole -> new NetworkRequest.Subnet(
                         whole.network().toString(),
-                        part.filter(_ -> bridge.isPresent())
-                                .map(range -> range.network().toString())
-                                .orElse(""),
+                        bridge.isPresent() && part.isPresent()
+                                ? part.get().network().toString()
+                                : "",
                         bridge.map(own -> Cidr.shown(own.address())).orElse(""),
                         Map.of()));
     }

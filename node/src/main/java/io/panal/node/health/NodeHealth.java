@@ -150,9 +150,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         var self = new Problem.Subject("node", own.node().membership().nodeId(), NodeDescription.hostname());
         Optional<ManagerRole> asked = voter(own.node());
         Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : ofSwarm(asked.get());
-        List<Condition> ofRole = ofSwarm.isPresent()
-                ? List.of()
-                : ofRole(own.node(), asked.filter(_ -> voter(own.node()).isPresent()));
+        List<Condition> ofRole = List.of();
+        if (ofSwarm.isEmpty()) {
+            ofRole = ofRole(own.node(), asked.isPresent() && voter(own.node()).isPresent() ? asked : Optional.empty());
+        }
         synchronized (standing) {
             ofRole = standing.after(ofRole, Instant.now(), uptime.elapsed());
         }

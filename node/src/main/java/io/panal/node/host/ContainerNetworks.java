@@ -276,9 +276,10 @@ public final class ContainerNetworks {
     /// @return empty if the host publishes no port, because no network leads outside or that network is routed
     public Optional<String> publishedOn(ContainerDetails details) {
         Optional<LocalNetwork> network = published(details.endpoints());
-        return network.isPresent()
-                ? network.get().publishedOn()
-                : Optional.of("").filter(_ -> isOfSwarm(details));
+        if (network.isPresent()) {
+            return network.get().publishedOn();
+        }
+        return isOfSwarm(details) ? Optional.of("") : Optional.empty();
     }
 
     /// Whether the network that leads outside routes a family of addresses, so that the host has no port in it.

@@ -57,7 +57,9 @@ public final class ContainerVolumes {
 
     private void publish(String action, String name) {
         events.publishVolume(action, name);
-        pins.filter(_ -> !Volumes.isUnnamed(name)).ifPresent(Pins::changed);
+        if (!Volumes.isUnnamed(name)) {
+            pins.ifPresent(Pins::changed);
+        }
     }
 
     public ContainerVolumes(Volumes volumes, EventFeed events) {

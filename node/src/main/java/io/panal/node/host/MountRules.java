@@ -65,8 +65,8 @@ final class MountRules {
                 target,
                 has(mode, "ro"),
                 "",
-                Optional.of(bind).filter(_ -> isBind || !propagation.isEmpty()),
-                Optional.of(uncopied).filter(_ -> has(mode, "nocopy")),
+                isBind || !propagation.isEmpty() ? Optional.of(bind) : Optional.empty(),
+                has(mode, "nocopy") ? Optional.of(uncopied) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -48,8 +48,9 @@ public record Founding(Cluster cluster, Credentials credentials) {
                             Optional.empty(),
                             external.isPresent() ? SwarmKeys.generationKey() : ""),
                     addressing,
-                    Optional.of(EncryptionKey.fresh().unlockKey())
-                            .filter(_ -> asked.encryptionConfig().autoLockManagers()));
+                    asked.encryptionConfig().autoLockManagers()
+                            ? Optional.of(EncryptionKey.fresh().unlockKey())
+                            : Optional.empty());
             return new Founding(cluster, SwarmKeys.managerCredentials(cluster, first.nodeId(), Optional.empty()));
         } catch (ApiRefusal refusal) {
             throw new HttpRefusal(refusal.status(), refusal.message());

@@ -93,7 +93,7 @@ final class LeaderContact {
 
     synchronized void refused(Downward.Taken taken) {
         seeks = Optional.of(Deadline.after(SEEKS));
-        otherHost = otherHost.or(() -> Optional.of(taken.address()).filter(_ -> taken.isAlive()));
+        otherHost = otherHost.or(() -> taken.isAlive() ? Optional.of(taken.address()) : Optional.empty());
         changed.run();
     }
 

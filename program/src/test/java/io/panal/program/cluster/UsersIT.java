@@ -163,10 +163,9 @@ class UsersIT {
         var softly = new SoftAssertions();
         HttpClient client = client(user);
         for (String route : routes) {
-            Operation.Subject subject = Operation.of(route)
-                    .filter(_ -> route.contains("{"))
-                    .map(Operation::subject)
-                    .orElse(Operation.Subject.NONE);
+            Operation.Subject subject = route.contains("{")
+                    ? Operation.of(route).map(Operation::subject).orElse(Operation.Subject.NONE)
+                    : Operation.Subject.NONE;
             int refusal =
                     refusal(user, Operation.of(route).map(Operation::right).orElse(Operation.Right.ADMIN), subject);
             boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");

@@ -236,8 +236,9 @@ final class AcmeClient implements AutoCloseable {
                 order.getLocation().toString(),
                 Chains.text(SigningRequest.newKey()),
                 place.isPresent() ? "" : proof,
-                place.filter(_ -> !proof.isEmpty())
-                        .map(own -> new Certificate.TxtRecord(own.name(), proof, own.zone())));
+                proof.isEmpty()
+                        ? Optional.empty()
+                        : place.map(own -> new Certificate.TxtRecord(own.name(), proof, own.zone())));
     }
 
     /// The record's value or the token; empty if the authority remembers an earlier proof.

@@ -108,7 +108,7 @@ final class Haproxy {
     }
 
     private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
-        Optional<Layout> former = layout.filter(_ -> process.isRunning());
+        Optional<Layout> former = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
         Layout next = layout().next(wanted, writeCertificates(wanted.certificates()), Instant.now());
         // Requests under the former rules are still on their way.
         Map<String, List<String>> both = new HashMap<>(layout().passwords());

@@ -113,10 +113,10 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// Why this node does not serve all routes, for an operator; empty if it does.
     public Optional<String> problem() {
+        String busy = "HAProxy is too busy to answer the daemon: `panal route logs` shows its clients";
         return Optional.of(problem)
                 .filter(text -> !text.isEmpty())
-                .or(() -> Optional.of("HAProxy is too busy to answer the daemon: `panal route logs` shows its clients")
-                        .filter(_ -> isSilent));
+                .or(() -> isSilent ? Optional.of(busy) : Optional.empty());
     }
 
     /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
@@ -201,7 +201,7 @@ public final class HttpsProxy implements AutoCloseable {
                 }
                 applied = haproxy.layout();
                 // Without orders and without a known layout, nothing can start.
-                retry = Optional.of(Deadline.after(RETRY)).filter(_ -> isWanted() && !haproxy.isRunning());
+                retry = isWanted() && !haproxy.isRunning() ? Optional.of(Deadline.after(RETRY)) : Optional.empty();
                 report(
                         haproxy.refusedHosts().isEmpty()
                                 ? ""
@@ -226,8 +226,8 @@ public final class HttpsProxy implements AutoCloseable {
             boolean isServing = isWanted() && haproxy.isRunning();
             if (isServing != isOpen) {
                 isOpen = isServing;
-                listeners.listens(NodeListeners.Purpose.HTTP, Optional.of(80).filter(_ -> isServing));
-                listeners.listens(NodeListeners.Purpose.HTTPS, Optional.of(443).filter(_ -> isServing));
+                listeners.listens(NodeListeners.Purpose.HTTP, isServing ? Optional.of(80) : Optional.empty());
+                listeners.listens(NodeListeners.Purpose.HTTPS, isServing ? Optional.of(443) : Optional.empty());
             }
         }
 

@@ -122,10 +122,7 @@ public final class VolumeBackups {
             }
         };
         return new VolumeSender(
-                data,
-                scratch,
-                Optional.of(flush)
-                        .filter(_ -> !settings.text(Label.VOLUME_FLUSH).isEmpty()));
+                data, scratch, settings.text(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
     }
 
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.

@@ -80,8 +80,8 @@ record SettledTrees(Map<String, Sums> byPath) {
     private static SettledTrees of(Tree tree, Reading reading, boolean isOnlyForVersions) throws IOException {
         Map<String, Sums> found = new HashMap<>();
         Deque<Open> open = new ArrayDeque<>();
-        BiConsumer<byte[], FileHandle.Inode> files =
-                (path, inode) -> add(path, inode, Optional.of(Sum.ZERO).filter(_ -> inode.links() == 1), open, found);
+        BiConsumer<byte[], FileHandle.Inode> files = (path, inode) ->
+                add(path, inode, inode.links() == 1 ? Optional.of(Sum.ZERO) : Optional.empty(), open, found);
         tree.walk(
                 (path, file) -> {
                     // A file's other names may be outside the directory.
@@ -94,7 +94,7 @@ record SettledTrees(Map<String, Sums> byPath) {
                         open.push(new Open(path, version(file.inode()), own.isPresent()));
                     }
                 },
-                Optional.of(files).filter(_ -> isOnlyForVersions));
+                isOnlyForVersions ? Optional.of(files) : Optional.empty());
         while (!open.isEmpty()) {
             leave(open, found);
         }

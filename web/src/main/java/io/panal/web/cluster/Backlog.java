@@ -44,7 +44,7 @@ final class Backlog {
 
     void forget(Predicate<String> isGone) {
         services.removeIf(isGone);
-        dueSince = dueSince.filter(_ -> isAll || !services.isEmpty());
+        dueSince = isAll || !services.isEmpty() ? dueSince : Optional.empty();
     }
 
     boolean isDue() {

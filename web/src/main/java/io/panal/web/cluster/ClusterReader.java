@@ -200,7 +200,9 @@ final class ClusterReader {
         if (current.plan.isComplete()) {
             trueAt = Optional.of(current.plan.trueAt());
             took = current.plan.took();
-            trouble = trouble.filter(_ -> !isFirst && question.part() != PicturePart.NODES);
+            if (isFirst || question.part() == PicturePart.NODES) {
+                trouble = Optional.empty();
+            }
         }
     }
 

@@ -66,10 +66,10 @@ final class RouteControl {
         }
         return Routes.secret(Label.HTTPS_USERS, spec, view).flatMap(secret -> {
             RouteClaim served = Routes.served(spec, view);
-            Optional<String> why = Routes.users(spec, view).isEmpty()
-                    ? Optional.of("it has no users")
-                    : Optional.of(served.problem()).filter(_ -> served.routes().isEmpty());
-            return why.map(text -> "secret %s: %s".formatted(secret.spec().name(), text));
+            boolean hasUsers = !Routes.users(spec, view).isEmpty();
+            String reason =
+                    "secret %s: %s".formatted(secret.spec().name(), hasUsers ? served.problem() : "it has no users");
+            return hasUsers && !served.routes().isEmpty() ? Optional.empty() : Optional.of(reason);
         });
     }
 

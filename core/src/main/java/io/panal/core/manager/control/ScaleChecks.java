@@ -129,10 +129,12 @@ final class ScaleChecks {
     /// A stack's file without `replicas` arrives with 1.
     static Optional<String> warning(Service former, ServiceSpec asked, Service stored) {
         if (asked.replicas() == former.spec().replicas()) {
-            return Optional.of(
-                            "service %1$s was asleep, and no request wakes it now: `docker service scale %1$s=1` starts it"
-                                    .formatted(asked.name()))
-                    .filter(_ -> former.isAsleep() && asked.scalePolicy().isEmpty());
+            if (former.isAsleep() && asked.scalePolicy().isEmpty()) {
+                return Optional.of(
+                        "service %1$s was asleep, and no request wakes it now: `docker service scale %1$s=1` starts it"
+                                .formatted(asked.name()));
+            }
+            return Optional.empty();
         }
         boolean isUnnamed = asked.replicas() == 1
                 && stored.deployment().filter(own -> !own.id().isEmpty()).isPresent();

@@ -38,10 +38,13 @@ final class VolumeChecks {
 
     /// Both clients give a stack's own volumes its label, and an external one none.
     private static Optional<String> unknownExternal(Service service, View view, UnclaimedVolumes unclaimed) {
+        if (service.deployment()
+                .filter(deployment -> !deployment.id().isEmpty())
+                .isEmpty()) {
+            return Optional.empty();
+        }
         Set<String> mounted = view.mounts().namesOf(service.id()).collect(Collectors.toCollection(TreeSet::new));
         return VolumeUse.all(service)
-                .filter(_ ->
-                        service.deployment().filter(own -> !own.id().isEmpty()).isPresent())
                 .filter(use -> !use.labels().containsKey("com.docker.stack.namespace") && !mounted.contains(use.name()))
                 .map(VolumeUse::name)
                 .filter(name -> view.volumeNamed(name).isEmpty()

@@ -216,9 +216,11 @@ final class Mesh {
     }
 
     private Optional<Member> member(Guest guest, View view) {
+        if (!guest.network().equals(network.id())) {
+            return Optional.empty();
+        }
         return view.nodes()
                 .find(guest.node())
-                .filter(_ -> guest.network().equals(network.id()))
                 .map(node -> new Member(node.id(), List.of(place(node, address(guest.attachment())))));
     }
 

@@ -42,9 +42,11 @@ final class Reaper {
             NavigableSet<Long> over = iterationsOver(service, kept, view);
             for (Slot slot : slots) {
                 if (over.contains(slot.key().iteration())) {
-                    slot.tasks().stream()
-                            .filter(_ -> plan.hasRoom())
-                            .forEach(task -> plan.delete(Kind.TASK, task.id()));
+                    for (Task task : slot.tasks()) {
+                        if (plan.hasRoom()) {
+                            plan.delete(Kind.TASK, task.id());
+                        }
+                    }
                 } else {
                     forget(slot, kept, updating, plan, view);
                 }

@@ -49,8 +49,10 @@ public final class Services {
                 && !isRebalancing
                 && service.spec().extensions().schedule().isEmpty();
         // Tasks that follow another service become outdated without a change of their own.
-        this.rollout = rollouts.take(id)
-                .filter(_ -> isInParts && Updater.isUnderWay(service) && !Dependencies.follows(service));
+        var taken = rollouts.take(id);
+        boolean continues =
+                taken.isPresent() && isInParts && Updater.isUnderWay(service) && !Dependencies.follows(service);
+        this.rollout = continues ? taken : Optional.empty();
         this.look = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? look : look.widened();
         this.sorted = turn.view();
         this.tasks = tasks(this.look, sorted);

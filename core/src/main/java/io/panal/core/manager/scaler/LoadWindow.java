@@ -65,7 +65,7 @@ final class LoadWindow {
         // The mean lags behind a load that has just returned.
         return new Demand(
                 mean,
-                Optional.of(Math.max(load, peaks.getFirst().load())).filter(_ -> isWatched),
+                isWatched ? Optional.of(Math.max(load, peaks.getFirst().load())) : Optional.empty(),
                 Duration.between(used, now),
                 mayShrink);
     }
@@ -76,7 +76,8 @@ final class LoadWindow {
             return known;
         }
         long needed = policy.needed(load);
-        return Optional.of(new Scaling.Step(crossed, needed, policy.describe(load) + ": " + needed))
-                .filter(_ -> isBeyond);
+        return isBeyond
+                ? Optional.of(new Scaling.Step(crossed, needed, policy.describe(load) + ": " + needed))
+                : Optional.empty();
     }
 }

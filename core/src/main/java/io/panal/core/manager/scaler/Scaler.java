@@ -66,11 +66,10 @@ public final class Scaler {
 
     /// When the next turn is needed.
     public Optional<Instant> wakeAt(View view) {
-        return called.isEmpty()
-                ? Optional.of(tickAt)
-                        .filter(_ ->
-                                !windows.isEmpty() || !view.servicesScaling().isEmpty())
-                : Optional.of(Instant.EPOCH);
+        if (!called.isEmpty()) {
+            return Optional.of(Instant.EPOCH);
+        }
+        return windows.isEmpty() && view.servicesScaling().isEmpty() ? Optional.empty() : Optional.of(tickAt);
     }
 
     /// @return the histories of all services, if they have changed

@@ -132,13 +132,13 @@ public final class Balance {
     /// The node that a waiting task was planned for, if it is the first new task of a slot that moves.
     static Optional<Node> destination(Task task, Rebalance rebalance, View view) {
         int slot = task.origin().slot();
-        return rebalance.moves().stream()
-                .filter(move -> move.slot() == slot)
-                .findFirst()
-                .filter(_ -> view.tasksIn(task.serviceId(), slot, "").stream()
+        Optional<Rebalance.Move> planned =
+                rebalance.moves().stream().filter(move -> move.slot() == slot).findFirst();
+        boolean isFirstTry = planned.isPresent()
+                && view.tasksIn(task.serviceId(), slot, "").stream()
                         .noneMatch(
-                                other -> rebalance.isLater(other) && !other.id().equals(task.id())))
-                .flatMap(move -> view.nodes().find(move.to()));
+                                other -> rebalance.isLater(other) && !other.id().equals(task.id()));
+        return isFirstTry ? view.nodes().find(planned.get().to()) : Optional.empty();
     }
 
     /// Counts the moves of an earlier rebalance that have not begun.

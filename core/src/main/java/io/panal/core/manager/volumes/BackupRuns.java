@@ -159,9 +159,10 @@ public final class BackupRuns {
         VolumeSettings settings = VolumeSettings.of(volume);
         boolean isUsed = !turn.view().mounts().usersOf(volume.name()).isEmpty();
         Volume.Backups known = volume.backups();
-        Volume.Backups next = known.settled(kept(settings.schedule().filter(_ -> isUsed), known.settledUntil(), turn))
+        Volume.Backups next = known.settled(
+                        kept(isUsed ? settings.schedule() : Optional.empty(), known.settledUntil(), turn))
                 .checksSettled(kept(
-                        settings.verification().filter(_ -> isUsed),
+                        isUsed ? settings.verification() : Optional.empty(),
                         known.checks().flatMap(Volume.Checks::settledUntil),
                         turn));
         if (!next.equals(known)) {

@@ -102,10 +102,10 @@ public final class MembershipCalls {
             asked.putObject("EncryptionConfig").put("AutoLockManagers", true);
         }
         try {
+            var availability = Node.Availability.of(availability(body));
             var settings = new InitSettings(
                     asked.toString(),
-                    Optional.of(Node.Availability.of(availability(body)))
-                            .filter(_ -> !text(body, "Availability").isEmpty()));
+                    text(body, "Availability").isEmpty() ? Optional.empty() : Optional.of(availability));
             check(settings.appliedTo(Cluster.ClusterSpec.DEFAULT));
             return settings;
         } catch (Codec.Malformed malformed) {

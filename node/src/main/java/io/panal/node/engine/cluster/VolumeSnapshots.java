@@ -97,9 +97,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                 all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
         Optional<String> recorded = view.volumeNamed(name)
                 .flatMap(volume -> volume.backups().lastGood())
-                .map(Volume.Outcome::result)
-                .filter(_ -> wanted.isEmpty());
-        if (recorded.isPresent()) {
+                .map(Volume.Outcome::result);
+        if (wanted.isEmpty() && recorded.isPresent()) {
             Backup backup = Backup.among(all, recorded.get())
                     .orElseThrow(() -> new HttpRefusal(
                             404,

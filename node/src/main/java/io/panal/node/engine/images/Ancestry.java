@@ -80,10 +80,8 @@ final class Ancestry {
         List<Optional<ImageJson.Shown>> line = new ArrayList<>();
         boolean isCached = isCached(image);
         for (String step : steps.getOrDefault(id(image), List.of()).reversed()) {
-            line.add(
-                    line.isEmpty()
-                            ? Optional.of(image)
-                            : Optional.ofNullable(images.get(step)).filter(_ -> !isCached));
+            Optional<ImageJson.Shown> ancestor = isCached ? Optional.empty() : Optional.ofNullable(images.get(step));
+            line.add(line.isEmpty() ? Optional.of(image) : ancestor);
         }
         return line;
     }
