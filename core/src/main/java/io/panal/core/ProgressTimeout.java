@@ -33,7 +33,7 @@ public final class ProgressTimeout {
 
     /// Whether to give up.
     ///
-    /// @param state of what is awaited, compared by `equals`; so coarse that idling does not change it
+    /// @param state the state of what is awaited, compared by `equals`; so coarse that idling does not change it
     public boolean isOver(Object state) {
         Duration now = waited();
         if (seen.add(state)) {

@@ -59,9 +59,9 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
 
     /// Time limits for a client.
     ///
-    /// @param firstByte from the connection to a request's first byte, including TLS; on the unix socket `idle`
-    ///   applies instead
-    /// @param head from the first byte of a request to the end of its head
+    /// @param firstByte the time from the connection to a request's first byte, including TLS; on the unix socket
+    ///     `idle` applies instead
+    /// @param head the time from the first byte of a request to the end of its head
     /// @param body longest pause while a request's body is sent
     /// @param idle longest pause between two requests
     public record Timeouts(Duration firstByte, Duration head, Duration body, Duration idle) {}

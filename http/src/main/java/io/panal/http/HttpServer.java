@@ -52,7 +52,7 @@ public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
     private static final int PROBE_SECONDS = 15;
 
-    /// Of a request's body. Each piece wakes the reader, and Netty's default is 8 KiB.
+    /// The size of a piece of a request's body. Each piece wakes the reader, and Netty's default is 8 KiB.
     private static final int PIECE_BYTES = 64 << 10;
 
     private final Handler handler;
@@ -142,7 +142,7 @@ public final class HttpServer implements Closeable {
 
     /// Listens on a socket that the parent process has opened; does not delete its file at the end.
     ///
-    /// @param tls for a TCP socket; unix sockets need none
+    /// @param tls the TLS settings for a TCP socket; unix sockets need none
     public void listenGiven(SystemdSockets.InheritedSocket socket, Optional<Tls> tls) throws IOException {
         Optional<SslContext> context = Optional.empty();
         if (tls.isPresent() && !socket.isUnix()) {

@@ -40,7 +40,7 @@ public final class ParsedResponse extends BlockInput {
 
     /// Reads the head.
     ///
-    /// @param method of the request
+    /// @param method the method of the request
     public ParsedResponse(Source source, String method) throws IOException {
         this.source = source;
         var limits = new HttpDecoderConfig().setMaxHeaderSize(HEAD_BYTES).setMaxChunkSize(PIECE_BYTES);

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /// The paths that an [Endpoint] answers.
 ///
-/// @param method in capital letters
+/// @param method the HTTP method in capital letters
 /// @param segments literal text, `{name}` for one segment, `{name...}` for one or more (an image's name
 ///   contains slashes)
 /// @param endpoint answers the requests

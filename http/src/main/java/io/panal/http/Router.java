@@ -32,7 +32,7 @@ public final class Router implements Handler {
 
     /// Stands between a route and its endpoint.
     public interface Interceptor {
-        /// @param route as in [#routes]; empty if none matches
+        /// @param route the route, as in [#routes]; empty if none matches
         void pass(String route, Call call, Endpoint endpoint) throws IOException;
     }
 

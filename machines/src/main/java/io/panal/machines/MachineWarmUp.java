@@ -15,7 +15,7 @@ import java.util.List;
 public final class MachineWarmUp {
     private MachineWarmUp() {}
 
-    /// @param directory an empty one, in which this leaves certificates
+    /// @param directory an empty directory, in which this leaves certificates
     public static void run(Path directory) throws IOException {
         MachineAuthority.in(directory).certify(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
         Exclusive.during(directory.resolve("lock"), Exclusive::lastUse);

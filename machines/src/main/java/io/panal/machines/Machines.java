@@ -192,7 +192,7 @@ public final class Machines {
 
     /// The machine as `ls` shows it. A running machine's engine is asked for its version and role.
     ///
-    /// @param timeout for connecting to the engine, and again for its answer
+    /// @param timeout the time limit for connecting to the engine, and again for its answer
     public MachineListing listing(MachineName name, Duration timeout) throws IOException {
         var began = System.nanoTime();
         Optional<Machine> record;

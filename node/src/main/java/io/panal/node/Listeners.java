@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Opens the API's sockets.
 ///
-/// @param tls for the TCP sockets
+/// @param tls the TLS settings for the TCP sockets
 record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls> tls) {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
     private static final String UNIX = "unix://";

@@ -24,12 +24,12 @@ import java.util.stream.Stream;
 /// @param watchdog longest time between two signs of life; empty if systemd wants none
 record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     private static final System.Logger LOG = System.getLogger(SystemdNotifier.class.getName());
-    /// The same as `TimeoutStartSec` of the package's unit.
+    /// The same time as `TimeoutStartSec` of the package's unit.
     private static final Duration STANDSTILL = Duration.ofMinutes(3);
 
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
-    /// @param environment as returned by [System#getenv]
+    /// @param environment the variables, as returned by [System#getenv]
     static SystemdNotifier of(Map<String, String> environment) {
         String micros = environment.getOrDefault("WATCHDOG_USEC", "");
         String process = environment.getOrDefault("WATCHDOG_PID", "");

@@ -10,7 +10,7 @@ final class Awaited {
     private final Map<Integer, Runnable> waiting = new TreeMap<>();
     private final Map<Integer, Runnable> vain = new TreeMap<>();
 
-    /// @param length of the log including the entry
+    /// @param length the length of the log including the entry
     /// @param done runs when the entry is applied
     /// @param lost runs if the leader loses its leadership before
     void add(int length, Runnable done, Runnable lost) {

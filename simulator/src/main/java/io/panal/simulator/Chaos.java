@@ -68,7 +68,7 @@ public final class Chaos {
         return run(new Chaos(seed, false), steps);
     }
 
-    /// The same with a separate log for each manager and real elections. Daemons are killed too, messages arrive
+    /// A run with a separate log for each manager and real elections. Daemons are killed too, messages arrive
     /// twice, logs are damaged and replaced, and reads must return everything that was acknowledged.
     public static List<String> runVoting(long seed, int steps) {
         return run(new Chaos(seed, true), steps);
@@ -342,7 +342,7 @@ public final class Chaos {
                         .collect(Collectors.joining(", "));
     }
 
-    /// Of a job that runs every minute.
+    /// The spec of a job that runs every minute.
     private static ServiceSpec job(String name) {
         return Codec.JSON.read(
                 """
@@ -354,7 +354,7 @@ public final class Chaos {
                 ServiceSpec.class);
     }
 
-    /// @param labels as members of a JSON object
+    /// @param labels the labels as members of a JSON object
     private static ServiceSpec spec(String name, Whim whim, String labels) {
         if (name.contains("job")) {
             return job(name);

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// One entry in a manager's copy of the log.
 ///
-/// @param term of the leader that wrote it
+/// @param term the term of the leader that wrote it
 /// @param seal the key needed to read it; empty for entries of the log's implementation
 record Entry(long term, Content content, Optional<ManagerKeys.Seal> seal) {
     sealed interface Content {
@@ -33,7 +33,7 @@ record Entry(long term, Content content, Optional<ManagerKeys.Seal> seal) {
             }
         }
 
-        /// @param secret of the new key that the entry announces, if any
+        /// @param secret the secret of the new key that the entry announces, if any
         record Keys(KeyRotation.Step step, long secret) implements Content {}
 
         record Nothing() implements Content {}

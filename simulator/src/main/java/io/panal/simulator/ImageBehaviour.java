@@ -26,7 +26,7 @@ public final class ImageBehaviour {
         record Checked(Optional<Duration> well, Optional<Duration> ill) implements Fate {}
     }
 
-    /// @param name without tag
+    /// @param name the name without tag
     public void say(String name, Fate fate) {
         fates.put(name, fate);
     }
@@ -37,7 +37,7 @@ public final class ImageBehaviour {
 
     /// The reason why an image is not available; empty if it is.
     ///
-    /// @param reference with tag and digest, as in a task
+    /// @param reference the image's name with tag and digest, as in a task
     Optional<String> refusalOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
                 .flatMap(fate -> fate instanceof Fate.Refused(String why) ? Optional.of(why) : Optional.empty());

@@ -6,7 +6,8 @@ import java.util.Optional;
 /// A leader's message to another member: the entries after the last common one, or none.
 ///
 /// @param after the number of entries before these
-/// @param snapshot of all entries before these, if the leader no longer has some that the member needs
+/// @param snapshot the snapshot of all entries before these, if the leader no longer has some that the member
+///     needs
 /// @param committed the number of entries that the leader knows to be committed
 record Sent(
         long term,

@@ -36,7 +36,7 @@ final class SimulatedAgent {
     private long wakings;
     private Duration skew = Duration.ZERO;
 
-    /// @param managers which the agent may contact
+    /// @param managers the managers which the agent may contact
     SimulatedAgent(
             World world,
             SimulatedNetwork network,

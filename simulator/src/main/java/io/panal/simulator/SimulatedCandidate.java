@@ -33,7 +33,7 @@ final class SimulatedCandidate {
     /// Requests a vote, or asks whether it would be given.
     record Ballot(MemberId candidate, boolean isQuestion, long term, long lastTerm, int length) {}
 
-    /// @param term of the answering member
+    /// @param term the term of the answering member
     record Vote(long term, boolean isGiven) {}
 
     SimulatedCandidate(Replicas all, Replica replica) {

@@ -52,7 +52,7 @@ public final class SimulatedSwarm {
         return new SimulatedSwarm(world, network, new SharedLog(world, network)).made(managers, workers);
     }
 
-    /// The same with a separate log for each manager and real elections.
+    /// A swarm with a separate log for each manager and real elections.
     static SimulatedSwarm voting(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
         return new SimulatedSwarm(world, network, new Replicas(world, network)).made(managers, workers);
@@ -190,7 +190,7 @@ public final class SimulatedSwarm {
         return List.copyOf(machines);
     }
 
-    /// @param name of a machine, or `leader` for the current leader
+    /// @param name the name of a machine, or `leader` for the current leader
     public Optional<SimulatedMachine> machine(String name) {
         return name.equals("leader")
                 ? log.leader().map(SimulatedManagerRole::machine)
@@ -199,7 +199,7 @@ public final class SimulatedSwarm {
                         .findFirst();
     }
 
-    /// Those with a log.
+    /// The managers with a log.
     List<SimulatedManagerRole> managers() {
         return managers.stream().filter(this::hasLog).toList();
     }

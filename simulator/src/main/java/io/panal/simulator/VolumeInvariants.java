@@ -62,7 +62,7 @@ final class VolumeInvariants {
 
     /// A task appends a row to a copy. A second writer on another copy breaks this rule too, with its next row.
     ///
-    /// @param rows in that copy before
+    /// @param rows the rows in that copy before
     void written(Data data, long rows, SimulatedMachine where) {
         long all = acknowledged.getOrDefault(data, 0L);
         if (rows != all) {

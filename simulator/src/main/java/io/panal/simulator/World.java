@@ -57,7 +57,7 @@ public final class World {
         future.add(new Happening(now.plus(delay), numbers, deed));
     }
 
-    /// The same for work that somebody waits for: the world is not idle before it is done.
+    /// Schedules work that somebody waits for: the world is not idle before it is done.
     void afterWork(Duration delay, Runnable deed) {
         underway++;
         after(delay, () -> {

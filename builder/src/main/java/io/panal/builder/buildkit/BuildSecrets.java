@@ -32,7 +32,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
 
     private record Agent(Path path, Acceptor socket) {}
 
-    /// @param directory for the agents' sockets
+    /// @param directory the directory for the agents' sockets
     BuildSecrets(BuildSession session, Path directory) {
         this.session = session;
         this.directory = directory;

@@ -38,7 +38,7 @@ final class BuildSources {
     }
 
     /// @param sessions  finds sessions; an empty id means the build's own
-    /// @param directory for archives
+    /// @param directory the directory for archives
     BuildSources(
             Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.Entrusted lent) {
         this.sessions = sessions;

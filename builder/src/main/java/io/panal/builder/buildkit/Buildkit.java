@@ -35,7 +35,7 @@ public final class Buildkit implements Closeable {
     ///
     /// @param id        the engine's id
     /// @param version   version of this program
-    /// @param directory for build contexts; contains nothing else
+    /// @param directory the directory for build contexts; contains nothing else
     public record Name(String id, String version, Path directory) {}
 
     public Buildkit(Containers containers, LocalImages images, Builds builds, Name name) {
@@ -61,7 +61,7 @@ public final class Buildkit implements Closeable {
 
     /// `POST /build?version=2`.
     ///
-    /// @param body the request's, in a file
+    /// @param body the request's body, in a file
     public void build(Call call, Path body) throws IOException {
         older.build(call, body);
     }

@@ -21,7 +21,7 @@ public interface Builds {
 
     /// Returns what runs the commands of a build.
     ///
-    /// @param network as in `docker build --network`
+    /// @param network the network, as in `docker build --network`
     /// @param hasHost whether a command may use this host's network; always true with the network `host`
     /// @param wishes  options for the containers, by the names of the parameters of `POST /build`
     /// @throws IOException for an option that builds do not support

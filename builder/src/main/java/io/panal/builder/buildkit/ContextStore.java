@@ -27,7 +27,7 @@ final class ContextStore {
 
     /// Deletes the contexts of an earlier daemon.
     ///
-    /// @param directory for these files alone
+    /// @param directory the directory for these files alone
     ContextStore(Path directory) {
         this.directory = directory;
         try {

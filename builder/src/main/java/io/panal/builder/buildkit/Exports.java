@@ -308,7 +308,7 @@ final class Exports {
     /// `docker inspect`.
     ///
     /// @param pushed the image's descriptor in a registry
-    /// @param annotations of the descriptor
+    /// @param annotations the annotations of the descriptor
     private Map<String, String> facts(StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations)
             throws IOException {
         Descriptor descriptor = pushed.isPresent() ? pushed.get() : images.descriptor(image);

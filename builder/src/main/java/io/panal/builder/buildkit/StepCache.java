@@ -78,7 +78,7 @@ public final class StepCache {
 
     /// Something to remove.
     ///
-    /// @param sizes of what it holds, by a name that is the same for all entries that hold it
+    /// @param sizes the sizes of what it holds, by a name that is the same for all entries that hold it
     private record Entry(Kept kept, Map<String, Long> sizes, Removal removal) {}
 
     private interface Removal {

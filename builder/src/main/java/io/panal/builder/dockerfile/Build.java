@@ -57,7 +57,7 @@ public record Build(
         /// @param archive uncompressed, and not changed
         record Files(Path archive) implements Context {}
 
-        /// @param name in the form of `FROM`
+        /// @param name the name in the form of `FROM`
         record Image(String name) implements Context {}
     }
 
@@ -184,7 +184,7 @@ public record Build(
         /// Reports something that is allowed, but probably a mistake.
         ///
         /// @param rule name of the rule in `docker build --check`
-        /// @param line of the Dockerfile; the first is 1
+        /// @param line the line of the Dockerfile; the first is 1
         void warn(String rule, String text, int line);
 
         /// Receives the last image of each stage before the target, in the order of the Dockerfile.
@@ -194,7 +194,7 @@ public record Build(
     /// Describes a step.
     ///
     /// @param stage its name; `stage-0` and so on if it has none
-    /// @param number of the step in the whole build; the first is 1
+    /// @param number the number of the step in the whole build; the first is 1
     /// @param text the instruction; the logins of its URLs are hidden
     /// @param place position among the steps of its stage that change files
     public record Heading(String stage, int number, int total, String text, Place place) {
@@ -215,7 +215,7 @@ public record Build(
         /// Receives the builder's own messages, in the form of the classic builder:
         /// ` ---> Running in 0123456789ab`.
         ///
-        /// @param line without its line end
+        /// @param line the line without its line end
         void note(String line);
 
         /// @param cached whether the result of an earlier build was used

@@ -24,8 +24,8 @@ record BuildPlan(
     ///
     /// @param name `stage-0` and so on if it has none
     /// @param base the image or stage that it begins with, after variables were replaced
-    /// @param platform of its base image; empty if neither the user nor the Dockerfile names one
-    /// @param steps without `FROM`
+    /// @param platform the platform of its base image; empty if neither the user nor the Dockerfile names one
+    /// @param steps the instructions without `FROM`
     record Part(
             int index,
             String name,

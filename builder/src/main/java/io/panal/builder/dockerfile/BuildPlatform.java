@@ -15,7 +15,7 @@ import java.util.TreeMap;
 ///
 /// Source: containerd's `platforms` package.
 public final class BuildPlatform {
-    /// This host's.
+    /// This host's platform.
     public static final Platform OWN =
             usual("linux", Platform.here().architecture(), Platform.here().variant());
 

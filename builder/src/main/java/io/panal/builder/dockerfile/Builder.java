@@ -122,7 +122,7 @@ public final class Builder {
     /// these are the Dockerfile and `.dockerignore` themselves if the latter excludes them, because clients always
     /// send both.
     ///
-    /// @param name of the Dockerfile in the context
+    /// @param name the name of the Dockerfile in the context
     public static List<String> ignored(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
             Optional<String> own = text(files, name + ".dockerignore");
@@ -226,7 +226,7 @@ public final class Builder {
 
     /// Finds the files that `--from` refers to.
     ///
-    /// @param index of the stage that contains `--from`
+    /// @param index the index of the stage that contains `--from`
     Source source(String from, int index) throws IOException, InterruptedException {
         Optional<Platform> platform = BuildPlatform.parse(build.options().platform());
         Optional<Build.Context> named = context(from);

@@ -17,7 +17,7 @@ import java.util.Set;
 /// Creates an image from a container or from an archive, without a Dockerfile.
 ///
 /// @param changes instructions of a Dockerfile that change no files
-/// @param names for the image in the store
+/// @param names the names for the image in the store
 public record Commit(String comment, String author, List<String> changes, List<String> names) {
     private static final Set<String> CHANGES = Set.of(
             "CMD",
@@ -34,7 +34,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     /// Creates an image from a container's files and settings.
     ///
-    /// @param settings the later ones win; empty fields change nothing
+    /// @param settings later settings win; empty fields change nothing
     public StoredImage of(Containers containers, Container container, List<ContainerConfig> settings)
             throws IOException {
         // The image's name may belong to another image now.
@@ -52,7 +52,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     /// Creates an image from an uncompressed archive.
     ///
-    /// @param platform of the programs in it
+    /// @param platform the platform of the programs in it
     public StoredImage of(Containers containers, Path archive, Platform platform) throws IOException {
         ImageDraft draft = ImageDraft.scratch();
         draft.platform(platform);

@@ -18,11 +18,11 @@ import java.util.Optional;
 
 /// The files that a `COPY` or `ADD` writes into a layer.
 ///
-/// @param sources in the order of copying
+/// @param sources the sources, in the order of copying
 record CopiedFiles(List<Source> sources, Manner manner) {
     /// A file or directory to copy.
     ///
-    /// @param path in its file set, after links were followed
+    /// @param path the path in its file set, after links were followed
     /// @param name relative to the destination; empty if a directory's content goes into the destination itself
     /// @param unpacks whether to unpack it if it is an archive
     record Source(FileSet files, String path, String name, boolean unpacks) {

@@ -28,7 +28,7 @@ final class FileSet implements AutoCloseable {
     private final TreeMap<String, Placed> files = new TreeMap<>();
 
     /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
-    /// @param offset of the file's content in the archive
+    /// @param offset the offset of the file's content in the archive
     record Placed(TarEntry entry, long offset) {}
 
     private FileSet(FileChannel channel) {

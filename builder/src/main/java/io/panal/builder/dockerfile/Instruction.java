@@ -13,7 +13,7 @@ import java.util.Optional;
 /// @param rest the text after the flags
 /// @param list the rest as a list of words, if it is in JSON form
 /// @param documents here-documents, in the order of their names
-/// @param budget the same for all instructions of a build
+/// @param budget one budget for all instructions of a build
 record Instruction(
         Place place,
         String text,

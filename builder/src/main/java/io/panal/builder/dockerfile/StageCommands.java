@@ -34,7 +34,7 @@ final class StageCommands {
     /// @param words the program comes first
     /// @param known the build's arguments, as `docker history` shows them before the command
     /// @param script a file that the command runs; empty for none
-    /// @param mounts with the sources of their files
+    /// @param mounts the mounts with the sources of their files
     record WordSplitter(List<String> words, String known, Optional<Path> script, List<Wanted> mounts) {}
 
     /// @param source empty for the context, and for mounts without files

@@ -29,7 +29,7 @@ final class TextBudget {
         }
     }
 
-    /// @param characters of all these texts together
+    /// @param characters the length of all these texts together
     void spend(long texts, long characters) throws BuildException {
         if (spent.addAndGet(texts * TEXT_CHARACTERS + characters) > MOST_CHARACTERS) {
             throw new BuildException(

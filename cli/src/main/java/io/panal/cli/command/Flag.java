@@ -2,7 +2,7 @@ package io.panal.cli.command;
 
 /// An option of a command.
 ///
-/// @param name without dashes
+/// @param name the name without dashes
 /// @param shorthand one letter, or empty
 /// @param type the type of its value in the help; empty for a switch
 /// @param help its description, with the default at the end; may contain line feeds

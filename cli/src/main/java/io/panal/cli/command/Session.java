@@ -56,7 +56,7 @@ public final class Session implements ClientSession, AutoCloseable {
                 Thread::sleep,
                 ParallelRequests.CONNECTIONS);
 
-        /// Without parallel requests.
+        /// Surroundings without parallel requests.
         public Surroundings(
                 Function<DaemonAddress, EngineTransport> dial,
                 InstantSource clock,

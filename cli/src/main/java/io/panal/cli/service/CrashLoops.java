@@ -36,7 +36,7 @@ final class CrashLoops {
         this.now = now;
     }
 
-    /// @param tasks of the current specification, including ended ones
+    /// @param tasks the tasks of the current specification, including ended ones
     /// @return empty if no slot is in a crash loop
     List<String> of(JsonObject service, List<JsonObject> tasks) throws IOException {
         List<JsonObject> looping = tasks.stream()

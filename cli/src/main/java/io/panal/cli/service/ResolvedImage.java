@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// The result of looking a service's image up in its registry.
 ///
-/// @param headers to send with the service
+/// @param headers the headers to send with the service
 record ResolvedImage(String headers, List<String> warnings) {
     /// Pins a spec's image, unless the user disabled that; an image that cannot be found stays unchanged.
     static ResolvedImage of(Session session, Spec spec, Arguments arguments) throws CommandFailure, IOException {

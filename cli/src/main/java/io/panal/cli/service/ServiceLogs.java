@@ -45,7 +45,7 @@ public final class ServiceLogs implements Subcommand.Action {
 
     /// The source of the logs.
     ///
-    /// @param digits of the largest slot number
+    /// @param digits the number of digits of the largest slot number
     private record Source(Operation logs, boolean tty, int digits) {}
 
     @Override

@@ -24,7 +24,7 @@ final class Operands {
 
     private Operands() {}
 
-    /// @param operands as in a usage line: `[OPTIONS] SERVICE [SERVICE...]`
+    /// @param operands the operands as in a usage line: `[OPTIONS] SERVICE [SERVICE...]`
     /// @return empty if the line has no known argument, or no daemon answers
     static List<String> of(String operands, Session session) {
         if (operands.contains("(worker|manager)")) {

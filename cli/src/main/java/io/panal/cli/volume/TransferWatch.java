@@ -34,7 +34,7 @@ final class TransferWatch {
     private Duration answeredAt;
     private Duration underWayAt;
 
-    /// @param ids of the transfers
+    /// @param ids the ids of the transfers
     /// @param kind `move`, `restore` or `recovery`
     TransferWatch(Session session, String name, Set<String> ids, String kind, boolean quiet) {
         this.session = session;

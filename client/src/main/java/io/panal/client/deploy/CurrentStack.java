@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// The objects of a stack that exist in the swarm.
 ///
 /// @param parts networks, secrets and configs of the stack, by name
-/// @param services by name
+/// @param services the services, by name
 /// @param outside existing external objects that the stack uses, by name
 record CurrentStack(
         Map<ObjectKind, Map<String, JsonObject>> parts,

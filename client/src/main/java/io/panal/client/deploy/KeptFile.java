@@ -18,7 +18,7 @@ import java.util.Optional;
 /// The compose file that the dashboard deployed last. It is a config of the stack, so `stack rm` removes it.
 ///
 /// @param number counts the stack's files; the swarm refuses a second config of a name, so only one client gets each
-/// @param variables in the format of `.env`
+/// @param variables the variables in the format of `.env`
 public record KeptFile(long number, String text, String variables, String createdAt) {
 
     private static final int LONGEST_STACK = 40;

@@ -14,7 +14,7 @@ final class LabelledSecrets {
 
     /// One label among others.
     private record Reference(JsonObject labels, String label) {
-        /// In the order in which managers try them.
+        /// The meanings, in the order in which managers try them.
         List<String> meanings() {
             String name = String.valueOf(labels.map().get(label)).strip();
             Object stack = labels.map().get(CurrentStack.LABEL);
@@ -24,7 +24,7 @@ final class LabelledSecrets {
 
     /// Makes the labels name the present versions.
     ///
-    /// @param secrets of the stack, by their plain names
+    /// @param secrets the secrets of the stack, by their plain names
     static void settle(JsonObject spec, Map<String, FileVersion> secrets) {
         for (Reference reference : references(spec)) {
             String plain = reference.meanings().stream()

@@ -13,13 +13,13 @@ import java.util.Optional;
 
 /// The result of a step.
 ///
-/// @param answer of the daemon to a step that creates an object or updates a service, otherwise empty
+/// @param answer the response of the daemon to a step that creates an object or updates a service, otherwise empty
 /// @param failure the error if it failed
 record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> failure) {
     /// What the request for a service has besides its spec.
     ///
     /// @param header registry credentials
-    /// @param deployment the same for all requests of one run
+    /// @param deployment an id that is the same for all requests of one run
     record Extras(String header, String deployment, TargetStack target, String service) {
         RequestPath on(RequestPath path) {
             // The comma keeps an empty list in the request.
@@ -31,7 +31,7 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
         }
     }
 
-    /// @param ids of newly created secrets and configs, by kind and name
+    /// @param ids the ids of newly created secrets and configs, by kind and name
     static Outcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, Extras extras) {
         try {
             return new Outcome(step, done(step, engine, ids, extras), Optional.empty());

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /// What the swarm has of a stack, for a client that has no file of it.
 ///
 /// @param services sorted by name
-/// @param secrets those of the stack
+/// @param secrets the secrets of the stack
 public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<KeptFile> file) {
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(

@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class SwarmVolumes {
     private SwarmVolumes() {}
 
-    /// Those that a node has.
+    /// The volumes that a node has.
     ///
     /// @return empty if the daemon pins no volumes, as Docker's
     public static Optional<List<JsonObject>> list(EngineClient engine) throws IOException {

@@ -27,7 +27,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
-    /// @param volumes by name
+    /// @param volumes the volumes, by name
     private record Swarm(Map<String, JsonObject> volumes, List<Node> nodes) {}
 
     static VolumeNotes of(ParallelRequests requests, TargetStack target, Changes changes) throws IOException {

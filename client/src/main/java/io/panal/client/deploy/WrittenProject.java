@@ -48,7 +48,7 @@ final class WrittenProject {
     private final Map<String, JsonObject> networks;
     private final JsonObject root = ordered();
 
-    /// @param networks the swarm's, by id and by name
+    /// @param networks the swarm's networks, by id and by name
     WrittenProject(String stack, Map<String, JsonObject> networks) {
         this.stack = stack;
         this.networks = networks;

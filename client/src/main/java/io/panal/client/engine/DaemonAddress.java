@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// A daemon's address.
 ///
-/// @param name as users write it, such as `unix:///run/panal/docker.sock`
+/// @param name the name as users write it, such as `unix:///run/panal/docker.sock`
 /// @param place the socket's address
 /// @param tls present if the connection is encrypted
 public record DaemonAddress(String name, Place place, Optional<Tls> tls) {

@@ -54,7 +54,7 @@ public final class HttpConnection implements EngineTransport {
     /// Sends a request with a streamed body, on its own connection.
     ///
     /// @param headers additional header lines, each with its line end
-    /// @param length of the body in bytes; negative if unknown
+    /// @param length the length of the body in bytes; negative if unknown
     /// @return the daemon's answer, which may arrive before it has read the whole body
     public Response send(String method, String path, String headers, InputStream body, long length) throws IOException {
         close();

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /// An answer with an unread body.
 ///
-/// @param headers by lower-case name
+/// @param headers the headers by lower-case name
 /// @param body must be read completely before the next request, or closed by [HttpConnection#close]
 public record Response(int status, Map<String, String> headers, InputStream body) {
     byte[] bytes() throws IOException {

@@ -36,7 +36,7 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
         }
     }
 
-    /// Without notes.
+    /// The problems, without notes.
     public List<JsonObject> problems() {
         return entries.stream()
                 .filter(entry -> !entry.text("Severity").equals("note"))

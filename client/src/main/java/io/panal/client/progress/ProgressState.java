@@ -29,7 +29,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         lacking = List.copyOf(lacking);
     }
 
-    /// @param tasks of the current specification, including ended ones
+    /// @param tasks the tasks of the current specification, including ended ones
     /// @param activeNodes ids of nodes that are not down
     public static ProgressState of(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes) {
         JsonObject mode = service.tree("Spec.Mode");

@@ -23,7 +23,7 @@ public final class SwarmRoutes {
     /// What the leader and the nodes know.
     ///
     /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen
-    /// @param nodes those that do not serve the routes, with `Hostname` and `Problem`
+    /// @param nodes the nodes that do not serve the routes, with `Hostname` and `Problem`
     public record Survey(List<JsonObject> routes, List<JsonObject> nodes) {
         /// A sentence for each of the nodes.
         public List<String> nodeProblems() {

@@ -36,9 +36,9 @@ public record StackEditing(ClientSession session) {
     public record Change(TypedFile file, boolean prune, boolean pull) {}
 
     /// @param problems why it cannot be deployed
-    /// @param difference as `stack diff` prints it
+    /// @param difference the difference as `stack diff` prints it
     /// @param kept what the file no longer has, and stays
-    /// @param revision of the stack that was compared
+    /// @param revision the revision of the stack that was compared
     public record Review(
             List<Note> problems, List<Note> warnings, String difference, List<String> kept, String revision) {}
 
@@ -84,7 +84,7 @@ public record StackEditing(ClientSession session) {
 
     /// Keeps the file in the swarm; nothing else changes until [#apply].
     ///
-    /// @param revision that of the [Review] which the user has seen
+    /// @param revision the revision of the [Review] which the user has seen
     /// @return empty if somebody has changed the stack since
     /// @throws CommandFailure if the file cannot be deployed
     public Optional<Accepted> accept(Change change, String revision) throws CommandFailure, IOException {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /// A compose file that somebody typed into a browser. Its two texts are all the files and variables that it can reach.
 ///
-/// @param variables in the format of `.env`
+/// @param variables the variables in the format of `.env`
 public record TypedFile(String stack, String text, String variables) {
     private static final String DIRECTORY = "/(page)";
     private static final String FILE = DIRECTORY + "/compose.yaml";
@@ -39,11 +39,11 @@ public record TypedFile(String stack, String text, String variables) {
 
     /// An error or warning.
     ///
-    /// @param line of the compose file; zero if it is about something else
+    /// @param line the line of the compose file; zero if it is about something else
     public record Note(int line, String text) {}
 
     /// @param plan empty if there are problems
-    /// @param keptVariables those that are no secret's content
+    /// @param keptVariables the variables that are no secret's content
     record Planned(Optional<StackPlan> plan, List<Note> problems, List<Note> warnings, String keptVariables) {}
 
     /// One file at a time, so that many requests together need no more memory than one. This waits for no manager.

@@ -13,7 +13,7 @@ record Document(Mapping tree, List<List<String>> forgets) {
 
     /// Removes the dropped values from an earlier tree.
     ///
-    /// @param path of that tree in the document
+    /// @param path the path of that tree in the document
     Mapping remainderOf(Mapping earlier, List<String> path) {
         Mapping remainder = earlier;
         for (List<String> forgotten : forgets) {

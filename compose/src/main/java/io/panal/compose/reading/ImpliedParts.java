@@ -17,7 +17,7 @@ final class ImpliedParts {
 
     private final String name;
 
-    /// @param name of the project
+    /// @param name the name of the project
     ImpliedParts(String name) {
         this.name = name;
     }

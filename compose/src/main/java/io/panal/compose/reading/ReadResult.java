@@ -9,8 +9,8 @@ import java.util.SequencedMap;
 
 /// The result of reading a project.
 public sealed interface ReadResult {
-    /// @param project with each key in its long form: `name`, `services`, `jobs`, `networks`, `volumes`,
-    ///     `configs`, `secrets`, `models`, `x-...`
+    /// @param project the project, with each key in its long form: `name`, `services`, `jobs`, `networks`,
+    ///     `volumes`, `configs`, `secrets`, `models`, `x-...`
     /// @param environment variables for `configs` and `secrets` with the key `environment`
     /// @param remarks warnings, for example about variables that are not set
     record Read(Mapping project, SequencedMap<String, String> environment, List<Problem> remarks)

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 /// What to read, according to the command line.
 ///
 /// @param directory absolute; the working directory of the command
-/// @param files from `-f`, where `-` is the standard input; if empty, compose's default files
-/// @param environmentFiles from `--env-file`; if empty, `.env` in the directory of the first file
-/// @param profiles from `--profile`; `*` for all
-/// @param name of the project, if the user chose one
-/// @param environment of the command; overrides the environment files
+/// @param files the files from `-f`, where `-` is the standard input; if empty, compose's default files
+/// @param environmentFiles the files from `--env-file`; if empty, `.env` in the directory of the first file
+/// @param profiles the profiles from `--profile`; `*` for all
+/// @param name the name of the project, if the user chose one
+/// @param environment the environment of the command; overrides the environment files
 public record Request(
         String directory,
         List<String> files,

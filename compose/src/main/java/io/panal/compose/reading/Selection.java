@@ -22,7 +22,7 @@ record Selection(List<String> files, Surroundings surroundings) {
     /// Selects files like compose: those that the user names, otherwise `COMPOSE_FILE`, otherwise the default file
     /// in this directory or the nearest one above.
     ///
-    /// @return without files if there are none; the findings then contain the error
+    /// @return a selection without files if there are none; the findings then contain the error
     static Selection of(Request request, Texts texts, Findings findings) {
         Surroundings here = new Surroundings(request.directory(), request.environment());
         List<String> named = request.files();

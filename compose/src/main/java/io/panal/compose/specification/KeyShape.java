@@ -19,7 +19,7 @@ public sealed interface KeyShape {
 
     /// A mapping with the specification's keys, and any keys that begin with `x-`. Files are merged key by key.
     ///
-    /// @param name in the words of the specification
+    /// @param name the name in the words of the specification
     /// @param alike a key that must have the same value in both files; otherwise the later file's section replaces
     ///     the earlier one
     record Section(String name, SequencedMap<String, SpecificationKey> keys, Optional<String> alike)

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// A short form of a value.
 ///
-/// @param example as a user may write it
+/// @param example an example, as a user may write it
 /// @param writing converts values to the long form; returns long forms unchanged
 public record ShortForm(String example, Writing writing) {
     /// Converts a value to its long form.

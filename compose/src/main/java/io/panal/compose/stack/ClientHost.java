@@ -17,7 +17,7 @@ public interface ClientHost {
     sealed interface Files {
         record Whole(PackedFiles files) implements Files {}
 
-        /// @param why for the user, such as `it is larger than 1000KiB`
+        /// @param why the reason for the user, such as `it is larger than 1000KiB`
         record Unfit(String why) implements Files {}
     }
 
@@ -25,7 +25,7 @@ public interface ClientHost {
         /// @param others the other nodes of the swarm
         record With(Node node, List<Node> others) implements Sharing {}
 
-        /// @param why for the user
+        /// @param why the reason for the user
         record None(String why) implements Sharing {}
 
         /// The command works without a swarm.

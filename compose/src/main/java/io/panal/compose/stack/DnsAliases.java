@@ -11,13 +11,13 @@ import java.util.TreeSet;
 /// In compose a link is only valid in the container that has it. In a swarm, all services on the network see the
 /// name.
 final class DnsAliases {
-    /// By service.
+    /// The names, by service.
     private final Map<String, Set<String>> names = new TreeMap<>();
 
     /// The service that has each name.
     private final Map<String, String> owners = new TreeMap<>();
 
-    /// @param services by their names
+    /// @param services the services, by their names
     static DnsAliases of(SequencedMap<String, ProjectPart> services) {
         var links = new DnsAliases();
         services.keySet().forEach(name -> links.owners.put(name, name));

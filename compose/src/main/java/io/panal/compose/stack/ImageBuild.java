@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param context the absolute path of a directory, or the address of a repository or archive
 /// @param dockerfile its path, absolute or from the context
 /// @param inline the text that takes the place of that file
-/// @param parameters of `POST /build`, without those for the context
+/// @param parameters the parameters of `POST /build`, without those for the context
 /// @param place the key `build` in the file
 public record ImageBuild(
         String image,

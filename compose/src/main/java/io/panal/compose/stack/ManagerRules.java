@@ -49,7 +49,7 @@ final class ManagerRules {
         return Optional.empty();
     }
 
-    /// The same with ids for configs and secrets, because the rules need them and the plan has none.
+    /// The spec with ids for configs and secrets, because the rules need them and the plan has none.
     ///
     /// A conversion to JSON and back would delay a new process by a third of a second.
     private static ServiceSpec complete(ServiceSpec spec) {

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /// The input of a plan, with the definitions that services use.
 ///
-/// @param name of the stack
+/// @param name the name of the stack
 record Project(
         String name,
         ProjectPart root,

@@ -82,7 +82,7 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
                 text -> text.matches("-?[0-9]{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty());
     }
 
-    /// In bytes.
+    /// A size in bytes.
     Optional<Long> size(String key) {
         return read(key, "a size such as 64m", text -> Units.bytes(text).filter(bytes -> bytes >= 0));
     }
@@ -100,7 +100,7 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
         return read(key, "a time with a unit, such as 90s or 1m30s", Units::duration);
     }
 
-    /// In billionths of a core.
+    /// An amount of CPU in billionths of a core.
     Optional<Long> cpus(String key) {
         return read(
                 key,

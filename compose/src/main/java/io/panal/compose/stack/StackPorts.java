@@ -52,7 +52,7 @@ final class StackPorts {
 
     /// Reports services that publish the same port on all nodes.
     ///
-    /// @param planned by service name
+    /// @param planned the planned specs, by service name
     static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
         Map<Integer, List<Owned>> byNumber = new TreeMap<>();
         planned.forEach((name, spec) -> {

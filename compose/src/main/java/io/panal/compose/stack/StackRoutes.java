@@ -64,7 +64,7 @@ final class StackRoutes {
 
     /// Reports services that claim the same route.
     ///
-    /// @param planned by service name
+    /// @param planned the planned specs, by service name
     static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
         Map<String, String> owners = new TreeMap<>();
         planned.forEach((name, spec) -> {

@@ -61,7 +61,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// From an event's arrival until the thread takes one, because it may also stand still between two.
     private final AtomicReference<Optional<Waits.Work>> unread = new AtomicReference<>(Optional.empty());
 
-    /// @param bytes of the room for offered events
+    /// @param bytes its share of the room for offered events
     private record Letter<E>(E event, int bytes, Stopwatch waiting) {
         Letter(E event, int bytes) {
             this(event, bytes, Stopwatch.started());

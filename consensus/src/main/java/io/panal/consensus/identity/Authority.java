@@ -167,7 +167,7 @@ public final class Authority {
 
     /// Issues a node's certificate.
     ///
-    /// @param validity from now; limited by the root's own validity
+    /// @param validity the validity from now; limited by the root's own validity
     public X509Certificate issue(SigningRequest request, NodeName name, Instant now, Duration validity) {
         var subject = new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.O, name.clusterId())

@@ -24,8 +24,8 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 
 /// A certificate request (PKCS#10) with a valid signature. Names in it are ignored, because the swarm assigns them.
 ///
-/// @param publicKey on P-256 or P-384, or an RSA key of 2048 to 4096 bits: checking others would take too long
-///   for an unauthenticated caller
+/// @param publicKey a key on P-256 or P-384, or an RSA key of 2048 to 4096 bits: checking others would take too
+///     long for an unauthenticated caller
 public record SigningRequest(PublicKey publicKey) {
     /// In characters: more than twice what an RSA key of 4096 bits needs.
     private static final int TEXT_MAX = 4096;

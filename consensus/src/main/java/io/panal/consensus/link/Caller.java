@@ -9,7 +9,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 
 /// The node that makes a call to a manager.
 ///
-/// @param name from its certificate; empty if it sent none
+/// @param name the caller's name from its certificate; empty if it sent none
 record Caller(Optional<NodeName> name, String remoteAddress) {
     static Caller of(ServerCall<?, ?> call) {
         var attributes = call.getAttributes();

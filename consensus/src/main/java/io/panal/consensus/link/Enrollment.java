@@ -31,7 +31,7 @@ public interface Enrollment {
     /// A node that asks to join.
     ///
     /// @param key key of this attempt; the same key means the same node
-    /// @param token as it was sent
+    /// @param token the token as it was sent
     /// @param arrival the node's description; core defines its format
     /// @param remoteAddress the peer's IP address as this manager sees it
     /// @param former the unchecked certificates of a node that wants to return as itself; else empty
@@ -50,7 +50,7 @@ public interface Enrollment {
     sealed interface Verdict {
         /// The node gets a certificate.
         ///
-        /// @param validity from now
+        /// @param validity the validity from now
         /// @param trusted roots that the node must trust from now on
         record Admitted(Authority authority, NodeName name, Duration validity, List<X509Certificate> trusted)
                 implements Verdict {

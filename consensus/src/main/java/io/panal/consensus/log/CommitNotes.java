@@ -34,7 +34,7 @@ final class CommitNotes {
         return new Sender(leader, state, follower);
     }
 
-    /// Those that run, also for nodes that are being added.
+    /// The senders that run, also for nodes that are being added.
     Stream<LogAppender> senders() {
         return senders.stream();
     }

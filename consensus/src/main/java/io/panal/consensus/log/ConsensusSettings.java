@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /// @param clusterId id of the swarm, which names the log
 /// @param listen address of the shared port
 /// @param advertised `host:port` that the other managers dial
-/// @param directory for the log, snapshots, addresses and data keys
+/// @param directory the directory for the log, snapshots, addresses and data keys
 /// @param diskKey encrypts the data keys in the directory
 /// @param retention until [Consensus#retain] changes it
 public record ConsensusSettings(

@@ -20,7 +20,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 /// Managers of the former generation use another name, so they can neither be elected in the new one nor write to it,
 /// even if they are a majority.
 ///
-/// @param number from 1
+/// @param number the generation's number, from 1
 record Generation(long number) {
     static Generation of(ConsensusSettings settings) throws IOException {
         Optional<byte[]> saved = new DurableFile(settings.generation()).load();

@@ -41,7 +41,7 @@ public final class CdiDevices {
         }
     }
 
-    /// @param devices by their full names
+    /// @param devices the devices, by their full names
     /// @param wrong messages about invalid files
     private record Known(Map<String, Described> devices, List<String> wrong) {}
 

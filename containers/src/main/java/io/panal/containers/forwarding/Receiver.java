@@ -9,7 +9,7 @@ public interface Receiver extends Closeable {
     /// A line of a container's output.
     ///
     /// @param isError whether it was written to the error output
-    /// @param text without its line end
+    /// @param text the line without its line end
     record Line(boolean isError, Instant time, String text) {}
 
     /// @throws IOException if the receiver is not reachable; the caller may then send the line again

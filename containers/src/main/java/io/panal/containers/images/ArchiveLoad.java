@@ -194,7 +194,7 @@ public final class ArchiveLoad {
 
     /// Returns the names to add: the tags that the image does not have yet, or a generated one for a new image.
     ///
-    /// @param digest the only one that a name may contain, because containers trust the names in the store
+    /// @param digest the only digest that a name may contain, because containers trust the names in the store
     private List<String> names(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
             throws IOException {
         List<String> names = new ArrayList<>();

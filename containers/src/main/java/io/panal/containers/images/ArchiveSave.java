@@ -68,7 +68,7 @@ public final class ArchiveSave {
 
     /// As [#save], for an image without an index whose manifest and layers must stay as they are stored.
     ///
-    /// @param annotations of the reference to its manifest
+    /// @param annotations the annotations of the reference to its manifest
     public static void saveFormed(ImageStore store, Wanted wanted, Map<String, String> annotations, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
@@ -85,7 +85,7 @@ public final class ArchiveSave {
 
     /// Writes one image as it is stored, so that it keeps its digest when it is loaded.
     ///
-    /// @param mediaType of its manifest or index
+    /// @param mediaType the media type of its manifest or index
     public static void saveUnchanged(ImageStore store, StoredImage image, String mediaType, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));

@@ -53,7 +53,7 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
 
     /// Stores images in this form.
     ///
-    /// @param images by platform; the first is the one that runs here
+    /// @param images the images, by platform; the first is the one that runs here
     /// @param isIndexed whether an index lists them; otherwise there must be only one
     public StoredImage store(ImageStore store, Map<Platform, StoredImage> images, boolean isIndexed, String name)
             throws IOException {

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Source: Docker's image specification 1.0, "Combined Image JSON + Filesystem Changeset Format".
 ///
-/// @param paths of the layers in the archive, lowest first
+/// @param paths the paths of the layers in the archive, lowest first
 /// @param top the document of the top layer, which has the image's settings
 record LayerChain(List<String> paths, ObjectNode top) {
     static LayerChain read(ArchiveFiles files, String topId) throws IOException {

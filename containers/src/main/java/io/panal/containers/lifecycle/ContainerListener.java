@@ -7,6 +7,6 @@ import io.panal.containers.plan.Container;
 /// It must not wait for a change of a container: changes wait for a listener that is far behind.
 @FunctionalInterface
 public interface ContainerListener {
-    /// @param container as it was right after the event
+    /// @param container the container as it was right after the event
     void happened(ContainerEvent event, Container container);
 }

@@ -244,8 +244,8 @@ public final class Containers implements AutoCloseable {
     /// Sends a signal to a container, and kills it if it has not ended after the grace period. No restart
     /// follows. The stop goes on if the caller is interrupted.
     ///
-    /// @param signal in the form of [Signals#parse]; if empty, that of the container's plan, then that of its
-    ///     image, then `TERM`
+    /// @param signal the signal in the form of [Signals#parse]; if empty, that of the container's plan, then that
+    ///     of its image, then `TERM`
     /// @param grace negative to wait without limit
     /// @return false if it was neither running nor waiting for a restart
     public boolean stop(String id, Optional<String> signal, Duration grace) throws IOException {
@@ -370,7 +370,7 @@ public final class Containers implements AutoCloseable {
         return tracked.known(id).betweenSteps(work);
     }
 
-    /// @param name without a leading slash
+    /// @param name the name without a leading slash
     public Optional<Container> named(String name) {
         return tracked.named(name).map(TrackedContainer::view);
     }

@@ -142,7 +142,7 @@ public final class Execution {
 
     /// Waits until the process ends, for a limited time.
     ///
-    /// @return as [#await]; empty if it still runs after that time
+    /// @return the exit code, as from [#await]; empty if it still runs after that time
     OptionalInt await(Duration atMost) throws InterruptedException {
         return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS)
                 ? OptionalInt.of(code.orElse(Lifecycle.UNSEEN))

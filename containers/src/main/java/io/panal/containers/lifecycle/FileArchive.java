@@ -63,7 +63,7 @@ public final class FileArchive {
 
     /// The archive entry that describes a file.
     ///
-    /// @param name of the entry
+    /// @param name the name of the entry
     public static TarEntry entry(Path path, String name) throws IOException {
         try (FileHandle file = FileHandle.of(bytes(path))) {
             return entry(file, FileNames.text(path), name);
@@ -102,7 +102,7 @@ public final class FileArchive {
 
     /// Writes a file, or a directory with its content. It skips sockets, as Docker does.
     ///
-    /// @param name of the entry; if empty, only the content is written
+    /// @param name the name of the entry; if empty, only the content is written
     public static void write(TarWriter tar, Path tree, String name) throws IOException {
         write(tar, tree, name, false);
     }
@@ -148,7 +148,7 @@ public final class FileArchive {
     /// Unpacks an archive into a directory.
     ///
     /// @param replaces whether a directory may replace a file, and a file a directory
-    /// @param owner of all unpacked files; if empty, the owners in the archive
+    /// @param owner the owner of all unpacked files; if empty, the owners in the archive
     /// @throws ContainersException INVALID if an entry must not replace a file or cannot be unpacked
     public static void unpack(TarReader tar, Path directory, boolean replaces, Optional<TarEntry.Owner> owner)
             throws IOException {

@@ -66,7 +66,7 @@ final class LinkVariables {
         return list.valueStream().map(pair -> pair.asString("")).toList();
     }
 
-    /// @param environment of the other container
+    /// @param environment the environment of the other container
     private static List<String> of(Supervisor.Link link, List<String> environment) {
         String alias = link.name().substring(link.name().lastIndexOf('/') + 1);
         String prefix = alias.toUpperCase(Locale.ROOT).replace('-', '_');

@@ -6,7 +6,7 @@ import java.io.IOException;
 /// Receives the output of a process.
 @FunctionalInterface
 public interface OutputReceiver {
-    /// @param bytes only valid during the call
+    /// @param bytes a buffer that is only valid during the call
     /// @throws IOException to stop receiving
     void bytes(LogStream stream, byte[] bytes) throws IOException;
 }

@@ -37,7 +37,7 @@ public final class RuntimeWatch {
 
     private final Containerd containerd;
     private final TrackedContainers tracked;
-    /// By container.
+    /// The length of the silence, by container.
     private final Map<String, Stopwatch> silent = new HashMap<>();
     private final Map<Condition, Deadline> killed = new LinkedHashMap<>();
 

@@ -22,7 +22,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
 
     /// @param nanos CPU time on all cores
     /// @param kernelNanos the part of it in the kernel
-    /// @param coreNanos by core; empty with control groups of version 2, which do not count it
+    /// @param coreNanos the processor time by core; empty with control groups of version 2, which do not count it
     /// @param periods number of periods in which the CPU limit applied
     /// @param throttled number of periods in which the container reached the limit
     public record Processor(
@@ -38,7 +38,7 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
         }
     }
 
-    /// @param bytes in use, including the kernel's cache of files
+    /// @param bytes the memory in use, including the kernel's cache of files
     /// @param mostBytes the maximum so far; zero if the kernel does not count it
     /// @param limitBytes a very large number if there is no limit
     /// @param details the counters of the group's `memory.stat`

@@ -49,7 +49,7 @@ final class StreamPump implements AutoCloseable {
 
     /// Receives bytes on the pump's thread, so it must not wait.
     interface Sink {
-        /// @param bytes only valid during the call
+        /// @param bytes a buffer that is only valid during the call
         /// @return false to pause until [Source#resume]
         boolean take(byte[] bytes, int length) throws IOException;
 

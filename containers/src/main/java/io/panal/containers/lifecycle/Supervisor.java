@@ -35,7 +35,7 @@ public interface Supervisor {
     /// A container that another one links to on the default network.
     ///
     /// @param name `/container/alias`
-    /// @param ports those that it exposes, as `number/protocol`
+    /// @param ports the ports that it exposes, as `number/protocol`
     record Link(String name, String otherId, String address, List<String> ports) {}
 
     /// Read after [#connect].

@@ -17,7 +17,7 @@ final class LogParser {
 
     /// Reads one line. Skips a line that a crash has left incomplete.
     ///
-    /// @param line from its first brace, without its line end; the text overwrites it
+    /// @param line the line from its first brace, without its line end; the text overwrites it
     void read(byte[] line, int start, int end, LogReceiver receiver) throws IOException {
         int at = start + LogLines.HEAD.length;
         if (end - at < LogLines.STDOUT.length + LogLines.TIME_LENGTH

@@ -27,8 +27,8 @@ public record ContainerLimits(
 
     /// A limit of setrlimit(2).
     ///
-    /// @param name as in `ulimit`, such as `nofile`
-    /// @param hard at least `soft`; -1 means unlimited, for both
+    /// @param name the name as in `ulimit`, such as `nofile`
+    /// @param hard the hard limit, at least `soft`; -1 means unlimited, for both
     public record Ulimit(String name, long soft, long hard) {}
 
     private static final long DEFAULT_SHARED_MEMORY_BYTES = 64L << 20;

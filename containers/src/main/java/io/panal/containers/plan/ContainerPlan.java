@@ -9,7 +9,7 @@ import java.util.Map;
 /// @param id 64 hexadecimal digits
 /// @param name unique on this host, without a leading slash
 /// @param image name of the image in containerd
-/// @param labels those of the request and of the image
+/// @param labels the labels of the request and of the image
 public record ContainerPlan(
         String id,
         String name,

@@ -21,7 +21,7 @@ public sealed interface ContainerState {
 
     /// The container has a process.
     ///
-    /// @param pid of the first process, as the host sees it
+    /// @param pid the id of the first process, as the host sees it
     record Running(Instant startedAt, int pid, boolean paused) implements ContainerState {}
 
     /// The container's process has ended.

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /// @param data survives a reboot; its directory `containers/<id>` contains a container's log and files
 /// @param run need not survive a reboot; contains pipes and the runtimes' state
 /// @param cgroup absolute path below the control groups' root; the parent of the containers' groups
-/// @param defaults for what containers do not define themselves
+/// @param defaults the defaults for what containers do not define themselves
 public record ContainersSettings(Path data, Path run, String cgroup, ContainerDefaults defaults) {
     /// The default control group.
     public static final String CGROUP = "/panal";

@@ -91,8 +91,8 @@ public record HealthPlan(
 
     /// The end of the container's start period.
     ///
-    /// @param startedAt by the host's clock. The clock may have been changed since, so at most a whole period is
-    ///     left
+    /// @param startedAt the start by the host's clock. The clock may have been changed since, so at most a whole
+    ///     period is left
     public Deadline startPeriod(Instant startedAt, Instant now) {
         Duration left = startPeriod.minus(Duration.between(startedAt, now));
         return Deadline.after(left.compareTo(startPeriod) < 0 ? left : startPeriod);

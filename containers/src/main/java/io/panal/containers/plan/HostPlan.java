@@ -20,7 +20,7 @@ public record HostPlan(
         IsolationPlan isolation) {
     /// Default privileges, no limits, and no network except loopback.
     ///
-    /// @param id of the container; its first 12 digits are the host name, as in Docker
+    /// @param id the id of the container; its first 12 digits are the host name, as in Docker
     public static HostPlan standard(String id) {
         return new HostPlan(
                 NamesPlan.of(id.substring(0, 12)),

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /// @param devices devices of the host that it gets
 /// @param rules access to further devices
 /// @param further settings that are rarely used
-/// @param killScore from -1000, which protects it when memory runs out, to 1000, which makes the kernel kill it
-///     first
+/// @param killScore a score from -1000, which protects it when memory runs out, to 1000, which makes the kernel
+///     kill it first
 public record IsolationPlan(
         Optional<String> seccomp,
         Optional<String> appArmor,
@@ -36,7 +36,7 @@ public record IsolationPlan(
     ///
     /// @param ownGroups whether it sees only its own control groups; the default is yes with version 2, and no
     ///     with version 1
-    /// @param ofHost those of `pid`, `ipc` and `uts` that it shares with the host
+    /// @param ofHost the namespaces among `pid`, `ipc` and `uts` that it shares with the host
     /// @param ofOthers ids of the containers whose `pid` or `ipc` namespace it shares, by namespace
     /// @param lent whether other containers may share its `ipc` namespace
     /// @param withoutMemory whether it has no `/dev/shm` (`--ipc none`)
@@ -70,7 +70,7 @@ public record IsolationPlan(
     /// @param major empty for all, as is `minor`
     public record DeviceRule(char type, Optional<Long> major, Optional<Long> minor, String access) {}
 
-    /// @param annotations for programs that read its runtime specification
+    /// @param annotations annotations for programs that read its runtime specification
     /// @param rates limits for disk access
     /// @param vendorDevices devices that vendors describe; the container gets them at each start
     /// @param runtime a name in [Runtimes]; empty for runc
@@ -94,7 +94,7 @@ public record IsolationPlan(
     /// A limit for one disk.
     ///
     /// @param limit its name in the runtime specification, such as `throttleReadBpsDevice`
-    /// @param path of the device
+    /// @param path the path of the device
     /// @param rate bytes or operations per second, or a weight against other containers
     public record DiskRate(String limit, String path, long rate) {
         /// The limit whose `rate` is a weight.

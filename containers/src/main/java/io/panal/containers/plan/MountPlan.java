@@ -93,8 +93,8 @@ public sealed interface MountPlan {
 
     /// The files of an image, read-only.
     ///
-    /// @param name as the user wrote it
-    /// @param digest of the manifest, or of the index that the image was pulled by
+    /// @param name the name as the user wrote it
+    /// @param digest the digest of the manifest, or of the index that the image was pulled by
     /// @param chain id of the topmost layer's snapshot; empty for an image without layers
     /// @param subpath the part of the image to mount; empty for all of it
     record Image(String name, String digest, String chain, String target, Optional<String> subpath)

@@ -8,7 +8,7 @@ import java.util.List;
 /// @param hosts lines that are added to `/etc/hosts`, `address name...`
 /// @param nameservers addresses for `/etc/resolv.conf`; if empty, those of the host
 /// @param searches search domains, in order; if empty, those of the host; `.` disables them
-/// @param options of the resolver, such as `ndots:0`; if empty, those of the host
+/// @param options the options of the resolver, such as `ndots:0`; if empty, those of the host
 public record NamesPlan(
         String hostname,
         String domain,

@@ -16,7 +16,7 @@ public sealed interface NetworkPlan {
 
     /// An existing namespace, whose loopback interface is up.
     ///
-    /// @param path of the namespace, such as `/run/netns/x` or `/proc/7/ns/net`
+    /// @param path the path of the namespace, such as `/run/netns/x` or `/proc/7/ns/net`
     record Joined(String path) implements NetworkPlan {}
 
     /// The host's namespace.

@@ -36,8 +36,8 @@ public sealed interface Owner {
 
     /// It runs a task of the swarm.
     ///
-    /// @param ports those of this node that lead to it, with their assigned numbers
-    /// @param networks those in which the leader gave it an address, ordered by name
+    /// @param ports the ports of this node that lead to it, with their assigned numbers
+    /// @param networks the networks in which the leader gave it an address, ordered by name
     /// @param shim the group with which it shares a shim; empty if it has its own
     record OfTask(
             Id<Task> task,

@@ -42,7 +42,7 @@ public record ProcessPlan(
                 Optional.empty());
     }
 
-    /// As the image says but for its command.
+    /// A process as the image says but for its command.
     public static ProcessPlan ofCommand(String... command) {
         return ofImage().running(List.of(command));
     }

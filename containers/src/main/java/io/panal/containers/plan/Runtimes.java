@@ -37,13 +37,14 @@ public record Runtimes(Map<String, String> configured, String usual) {
                 .orElse(RUNC);
     }
 
-    /// Without any configured runtime.
+    /// The runtimes without any configured runtime.
     public static Runtimes standard() {
         return new Runtimes(Map.of(), quickest(Map.of()));
     }
 
     /// @param shim its name in containerd
-    /// @param path of the program that runc's shim calls; empty for `runc` on the search path, and for other shims
+    /// @param path the path of the program that runc's shim calls; empty for `runc` on the search path, and for
+    ///     other shims
     public record Program(String shim, String path) {
         public static final Program OF_RUNC = new Program(RUNC_SHIM, "");
 

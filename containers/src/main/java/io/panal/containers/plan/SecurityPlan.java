@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /// @param noNewPrivileges whether set-user-id programs gain no privileges
 /// @param seccomp whether Docker's default filter for system calls applies; a privileged container, or one with
 ///     its own profile, does not use it
-/// @param capabilitiesAdded with or without `CAP_`; `ALL` for all
-/// @param capabilitiesDropped in the same form; added capabilities take precedence over a dropped `ALL`
+/// @param capabilitiesAdded names with or without `CAP_`; `ALL` for all
+/// @param capabilitiesDropped names in the same form; added capabilities take precedence over a dropped `ALL`
 /// @param groups names or numbers of additional groups
 /// @param sysctls kernel parameters of its own namespaces
 public record SecurityPlan(

@@ -16,21 +16,21 @@ import java.util.stream.Stream;
 ///
 /// @param docker Docker's data root
 /// @param own the daemon's data root
-/// @param socket the daemon's own; empty if it has none with a path
+/// @param socket the daemon's own socket; empty if it has none with a path
 public record DockerPaths(Path docker, Path own, Optional<Path> socket) {
     private static final Path USUAL = Path.of("/var/lib/docker");
     private static final Set<Path> SOCKETS = Set.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
     private static final List<String> SHARED = List.of("volumes", "containers");
 
     /// @param own the daemon's data root
-    /// @param socket the daemon's own
+    /// @param socket the daemon's own socket
     public static DockerPaths of(Path own, Optional<Path> socket) {
         return new DockerPaths(USUAL, own, socket);
     }
 
     /// The path to mount for a source.
     ///
-    /// @param source of a bind mount, as the user wrote it
+    /// @param source the source of a bind mount, as the user wrote it
     /// @return the same path, unless it is one of Docker's and Docker is not installed
     public Path found(Path source) throws IOException {
         Path plain = source.normalize();

@@ -32,7 +32,7 @@ public final class ImageMounts {
 
     /// The path where an image is mounted for a container.
     ///
-    /// @param directory of the container's own files
+    /// @param directory the directory of the container's own files
     public static Path place(MountPlan.Image image, Path directory) {
         return directory.resolve(FOLDER).resolve(Hashes.hex(image.target()));
     }
@@ -44,7 +44,7 @@ public final class ImageMounts {
                 .toList();
     }
 
-    /// @param user for [#release]
+    /// @param user a key for [#release]
     /// @throws ContainersException with dockerd's message, if the image does not contain the path
     void take(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {

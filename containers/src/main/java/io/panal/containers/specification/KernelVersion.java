@@ -11,7 +11,7 @@ public final class KernelVersion {
         return isSince(System.getProperty("os.version"), DEEP_READ_ONLY);
     }
 
-    /// @param kernel in the form of `uname -r`
+    /// @param kernel the kernel's version in the form of `uname -r`
     /// @param version such as `4.8`
     static boolean isSince(String kernel, String version) {
         return number(kernel) >= number(version);

@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// Source: opencontainers/runtime-spec 1.0, `config.md` and `config-linux.md`; for the values, moby
 /// `oci/defaults.go`.
 ///
-/// @param directory of the container's own files, which are mounted as `/etc/hosts`, `/etc/hostname` and
-///     `/etc/resolv.conf`
+/// @param directory the directory of the container's own files, which are mounted as `/etc/hosts`, `/etc/hostname`
+///     and `/etc/resolv.conf`
 /// @param cgroup absolute path below the control groups' root
 public record RuntimeSpecification(
         ContainerPlan plan, RuntimeProcess process, HostFeatures host, Path directory, String cgroup) {

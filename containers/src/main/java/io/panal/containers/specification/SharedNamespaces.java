@@ -26,7 +26,7 @@ public final class SharedNamespaces {
 
     private SharedNamespaces() {}
 
-    /// @param directory of the container's own files
+    /// @param directory the directory of the container's own files
     static Path place(Path directory, String kind) {
         return directory.resolve("spaces").resolve(kind);
     }

@@ -21,7 +21,7 @@ final class UserSeccompProfile {
 
     /// The values that the rules' conditions are compared with.
     ///
-    /// @param kernel in the form of `uname -r`
+    /// @param kernel the kernel's version in the form of `uname -r`
     record Setting(Set<String> capabilities, String kernel) {}
 
     private final Setting setting;

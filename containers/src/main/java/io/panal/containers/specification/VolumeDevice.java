@@ -12,9 +12,9 @@ import java.util.Locale;
 /// The file system of a volume that a user has defined by `type`, `device` and `o`, the options of Docker's local
 /// driver.
 ///
-/// @param type of the file system; `none` with the option `bind`
+/// @param type the type of the file system; `none` with the option `bind`
 /// @param source the device, directory or server to mount
-/// @param options of mount(8)
+/// @param options the options of mount(8)
 record VolumeDevice(String type, String source, List<String> options) {
     private static final String ADDRESS = "addr=";
 

@@ -44,7 +44,7 @@ public final class VolumeMounts {
 
     /// The path that a container mounts for a volume: the volume's directory, or the mount point of a part of it.
     ///
-    /// @param directory of the container's own files
+    /// @param directory the directory of the container's own files
     static Path source(MountPlan.Volume volume, Path directory) {
         return volume.part().isEmpty()
                 ? Path.of(volume.source())
@@ -182,7 +182,7 @@ public final class VolumeMounts {
     }
 
     /// @param data the volume's directory
-    /// @param user for [#release]
+    /// @param user a key for [#release]
     public void take(Path data, Object user) throws IOException {
         var volume = Volumes.at(data).filter(Volumes.Volume::isElsewhere);
         if (volume.isPresent()) {

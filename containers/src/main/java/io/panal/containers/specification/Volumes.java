@@ -98,7 +98,7 @@ public final class Volumes {
     /// not be where the user expects it.
     ///
     /// @param driver empty for the default
-    /// @param options of the driver: `type`, `device` and `o`
+    /// @param options the options of the driver: `type`, `device` and `o`
     /// @param subpath the part of the volume to mount; empty for all of it
     public record Wish(String name, String driver, Map<String, String> options, String subpath) {
         /// A request without options.

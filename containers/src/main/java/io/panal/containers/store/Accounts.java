@@ -124,7 +124,7 @@ public record Accounts(String passwd, String group) {
 
     /// The current users and groups of a running container.
     ///
-    /// @param pid of one of its processes
+    /// @param pid the id of one of its processes
     public static Accounts inside(int pid) throws IOException {
         return under(Path.of("/proc", Integer.toString(pid), "root"));
     }

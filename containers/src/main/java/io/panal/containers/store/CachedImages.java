@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class CachedImages {
     private final Path directory;
 
-    /// By the digest of the manifest or index.
+    /// The times of last use, by the digest of the manifest or index.
     private final Map<String, Instant> lastUses = new HashMap<>();
 
     CachedImages(Path directory) throws IOException {

@@ -87,7 +87,7 @@ public final class Containerd implements AutoCloseable {
 
     /// Connects, and creates Panal's namespace if it does not exist.
     ///
-    /// @param socket of containerd, which must respond within a minute
+    /// @param socket the socket of containerd, which must respond within a minute
     public static Containerd connect(Path socket) throws ContainersException {
         var containerd = new Containerd(socket);
         try {

@@ -74,7 +74,7 @@ public final class ContentWriter implements AutoCloseable {
     }
 
     /// @param digest `sha256:` and 64 hexadecimal digits
-    /// @param sizeBytes of the whole blob
+    /// @param sizeBytes the size of the whole blob
     static ContentWriter open(ContentBlockingV2Stub stub, String digest, long sizeBytes) throws ContainersException {
         return new ContentWriter(stub, "panal-" + digest, digest, sizeBytes);
     }

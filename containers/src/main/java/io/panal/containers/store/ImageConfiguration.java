@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param id digest of this configuration, which Docker shows as the image's id
 /// @param layers digests of the uncompressed layers, lowest first
 /// @param volumes paths for which containers get a volume
-/// @param ports as the image's maker wrote them; [io.panal.core.text.ExposedPorts] reads them
+/// @param ports the ports, as the image's maker wrote them; [io.panal.core.text.ExposedPorts] reads them
 /// @param steps the length of its history, which only [ImageStore#source] has
 public record ImageConfiguration(
         String id,

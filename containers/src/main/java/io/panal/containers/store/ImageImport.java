@@ -98,8 +98,8 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// @param names full names for the image
     /// @param root digest of the manifest, or of the index that contains it
-    /// @param mediaType of `root`
-    /// @param manifestDigest of the platform's manifest; equal to `root` without an index
+    /// @param mediaType the media type of `root`
+    /// @param manifestDigest the digest of the platform's manifest; equal to `root` without an index
     public StoredImage complete(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
         store.cached().release(root);
@@ -201,7 +201,7 @@ public final class ImageImport implements AutoCloseable {
     /// Adds a layer, compressed or not.
     ///
     /// @param content may continue after the layer
-    /// @param sizeBytes of the layer
+    /// @param sizeBytes the size of the layer
     /// @param unpacked digest of the uncompressed layer; empty if the layer is not compressed
     public ImageLayer layer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
         var compression = Compression.NONE;
@@ -287,7 +287,7 @@ public final class ImageImport implements AutoCloseable {
     /// Creates an image from existing layers.
     ///
     /// @param layers lowest first
-    /// @param configuration without its layers, which are added
+    /// @param configuration the configuration without its layers, which are added
     public StoredImage compose(List<ImageLayer> layers, ObjectNode configuration, List<String> names)
             throws ContainersException {
         var document = configuration.deepCopy();

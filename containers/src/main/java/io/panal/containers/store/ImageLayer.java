@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /// A layer of an image.
 ///
-/// @param digest of its blob
+/// @param digest the digest of its blob
 /// @param unpacked digest of the uncompressed archive; equal to `digest` if the blob is not compressed
 public record ImageLayer(String mediaType, String digest, String unpacked, long sizeBytes) {
     private static final String DOCKER = "application/vnd.docker.image.rootfs.diff.tar";

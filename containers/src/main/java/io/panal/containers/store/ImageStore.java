@@ -90,12 +90,12 @@ public final class ImageStore {
             Instant created,
             long memoryBytes) {}
 
-    /// @param data the same as for [ContainerdProcess#start]
+    /// @param data the same directory as for [ContainerdProcess#start]
     public ImageStore(Containerd containerd, Path data) throws IOException {
         this(containerd, data, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    /// @param mostMemoryBytes for the descriptions of all images together
+    /// @param mostMemoryBytes the memory for the descriptions of all images together
     ImageStore(Containerd containerd, Path data, long mostMemoryBytes) throws IOException {
         this.mostMemoryBytes = mostMemoryBytes;
         this.containerd = containerd;
@@ -204,7 +204,7 @@ public final class ImageStore {
         return FileTrees.sizeBytes(blobs) + partial.sizeBytes();
     }
 
-    /// @param digest of a blob that no other import is writing; empty if it is not known yet
+    /// @param digest the digest of a blob that no other import is writing; empty if it is not known yet
     BlobFile file(ImageImport making, Optional<String> digest) throws IOException {
         Path file = digest.map(partial::take).orElseGet(partial::takeNew);
         try {

@@ -19,7 +19,7 @@ public final class OrphanedShims {
 
     /// Ends the shims of this containerd that have no task. Must not be called while a container is being started.
     ///
-    /// @param socket of this containerd, which identifies its shims
+    /// @param socket the socket of this containerd, which identifies its shims
     /// @param tasks ids of the containers that have a task
     public static void end(Path socket, Set<String> tasks) {
         ProcessHandle.allProcesses().forEach(process -> {

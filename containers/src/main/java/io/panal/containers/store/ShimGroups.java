@@ -26,7 +26,7 @@ public final class ShimGroups {
 
     private final Group[] open = {new Group(), new Group()};
 
-    /// The newest ones, whose containers may not have started yet.
+    /// The newest groups, whose containers may not have started yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
 
     public interface Call<T> {

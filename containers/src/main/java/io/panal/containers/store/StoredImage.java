@@ -6,8 +6,8 @@ import java.util.List;
 /// An image on this host.
 ///
 /// @param names all its names, sorted; full names in the form `repository:tag` or `repository@digest`
-/// @param digest of its manifest, or of the index that it was pulled by
-/// @param layers with the size of their files, lowest first
+/// @param digest the digest of its manifest, or of the index that it was pulled by
+/// @param layers the layers with the size of their files, lowest first
 /// @param createdAt creation time in its configuration
 public record StoredImage(
         List<String> names, String digest, List<Layer> layers, Instant createdAt, ImageConfiguration configuration) {

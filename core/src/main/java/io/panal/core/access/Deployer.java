@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /// What a user who is no administrator may change. Each public method returns why it may not; empty if it may.
 public record Deployer(User user, View view) {
-    /// Of each stack, so that one user cannot fill the managers' memory or the pool of subnets.
+    /// The limit of each stack, so that one user cannot fill the managers' memory or the pool of subnets.
     private static final int NETWORKS_MAX = 20;
     private static final int FILES_MAX = 500;
     private static final int FILE_BYTES_MAX = 16 << 20;
@@ -138,7 +138,7 @@ public record Deployer(User user, View view) {
         return ofName(spec.name(), spec.labels()).or(() -> ofResult(id, spec, unclaimed));
     }
 
-    /// @param next also that of a rollback
+    /// @param next the new spec, also that of a rollback
     public Optional<String> ofChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
         return ofUse(service)
                 .or(() -> ofOwner(service, next.labels()))

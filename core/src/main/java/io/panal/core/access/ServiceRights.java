@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /// Judges the whole spec of a service for a deployer: at create, update and rollback, and before it enters a task.
 ///
-/// @param stack the service's
+/// @param stack the service's stack
 record ServiceRights(Deployer deployer, View view, String stack) {
     private static final Pattern OF_KERNEL =
             Pattern.compile("(?s)[/.]*(/|^)(dev(?!/shm/?$)|proc|sys)(/.*)?|(.*/)?\\.\\.(/.*)?");

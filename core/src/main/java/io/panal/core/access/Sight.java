@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What a user who is no administrator sees of the swarm.
 ///
-/// @param rights the user's, or fewer
+/// @param rights the user's rights, or fewer
 public record Sight(User user, User.Rights rights, View view) {
     private static final List<String> OF_INFO = List.of(
             "ID",
@@ -79,7 +79,7 @@ public record Sight(User user, User.Rights rights, View view) {
         };
     }
 
-    /// @param stack of the event's object
+    /// @param stack the stack of the event's object
     public boolean seesEvent(String type, String stack) {
         return switch (type) {
             case "node" -> true;

@@ -11,7 +11,7 @@ public sealed interface AgentEffect {
     /// Configure the kernel's networks, before preparing any container that is ordered later. Answered by
     /// `Connected`.
     ///
-    /// @param generation of the orders, within their session
+    /// @param generation the generation of the orders, within their session
     record Connect(String session, long generation, NetworkOrders network) implements AgentEffect {}
 
     /// Tell the leader that the kernel matches the orders of this generation.

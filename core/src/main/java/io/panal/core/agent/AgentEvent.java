@@ -26,8 +26,8 @@ public sealed interface AgentEvent {
 
     /// The image, the networks and the container are ready.
     ///
-    /// @param ports of this node that lead only to this task, with their numbers
-    /// @param imageDigest of the image that a tag has meant; empty if the task's spec has a digest
+    /// @param ports the ports of this node that lead only to this task, with their numbers
+    /// @param imageDigest the digest of the image that a tag has meant; empty if the task's spec has a digest
     /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of this node
     record Prepared(Id<Task> task, String containerId, List<PortConfig> ports, String imageDigest, boolean hasLocalData)
             implements AgentEvent {
@@ -50,12 +50,12 @@ public sealed interface AgentEvent {
 
     /// The container's health check has failed as many times in a row as its retries allow.
     ///
-    /// @param output of the last check, as one line; empty if it is not known
+    /// @param output the output of the last check, as one line; empty if it is not known
     record Unhealthy(Id<Task> task, String output) implements AgentEvent {}
 
     /// The work on a task has failed.
     ///
-    /// @param why in Docker's words: `No such image: x`
+    /// @param why the reason in Docker's words: `No such image: x`
     record Failed(Id<Task> task, String why) implements AgentEvent {}
 
     /// The container has ended, by itself or after a stop. Its addresses are free again.
@@ -81,7 +81,7 @@ public sealed interface AgentEvent {
 
     /// @param pid 0 if it is not running
     /// @param exitCode 0 if it has not ended
-    /// @param ports as in [Prepared]
+    /// @param ports the task's ports, as in [Prepared]
     record FoundTask(
             Id<Task> task, String containerId, Condition condition, long pid, int exitCode, List<PortConfig> ports) {
         public FoundTask {

@@ -21,14 +21,14 @@ import java.util.function.UnaryOperator;
 ///
 /// @param desired READY prepares the task, RUNNING runs it, SHUTDOWN stops it, REMOVE stops it and removes its
 ///     container
-/// @param slot as in [io.panal.core.model.Task.Origin]
+/// @param slot the task's slot, as in [io.panal.core.model.Task.Origin]
 /// @param service the task's service, for names, labels and templates
 /// @param extensions settings beyond Docker's specification
 /// @param onIngress whether the service publishes a port on every node
 /// @param onHost whether the container uses the node's own network instead of a network namespace
 /// @param files secrets and configs by id, base 64
 /// @param registryAuth base 64, as the client sent it; empty if none
-/// @param managerDigest as in [io.panal.core.model.Revision]
+/// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
 /// @param volumes the pinned volumes that it mounts; the same orders give them to the node
 public record Assignment(
         Id<Task> task,

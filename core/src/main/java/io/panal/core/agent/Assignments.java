@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 /// @param generation increases with each set of a session; the agent ignores older sets
 /// @param tasks every task for the node, including those to stop, in the order of their ids; the agent removes
 ///     containers of Panal's tasks that are not in this list
-/// @param volumes in the order of their keys
+/// @param volumes the orders for volumes, in the order of their keys
 /// @param network the wanted configuration of the node's kernel
 /// @param managers the managers' addresses, host:port
 /// @param heartbeat how often the node must send a heartbeat

@@ -9,7 +9,7 @@ public final class Custody {
 
     /// What the node has.
     ///
-    /// @param epoch of the copy under the volume's name; 0 if that is not a copy of this volume
+    /// @param epoch the epoch of the copy under the volume's name; 0 if that is not a copy of this volume
     /// @param isFrozen whether no container may start with it
     /// @param hasArrival whether the whole copy of the order's transfer waits on this node
     /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`

@@ -38,14 +38,14 @@ public sealed interface Downward {
 
     /// Comes instead of [Welcome], because another host has this node's identity.
     ///
-    /// @param address of that host
+    /// @param address the address of that host
     /// @param isAlive whether it has been heard since this host first asked; if not, this host asks again
     record Taken(String address, boolean isAlive) implements Downward {}
 
     /// What a node cannot find out by itself about its place in the swarm. It follows a heartbeat with a clock,
     /// if it has changed.
     ///
-    /// @param clockAhead of the leader's clock; zero if the difference is small
+    /// @param clockAhead how far the node's clock is ahead of the leader's; zero if the difference is small
     /// @param source the address from which its session comes, if that is none of its own; else empty
     /// @param peers the nodes to which it tries the data path
     record Surroundings(Duration clockAhead, String source, int dataPathPort, Peer self, List<Peer> peers)
@@ -53,8 +53,8 @@ public sealed interface Downward {
         public static final Surroundings NONE =
                 new Surroundings(Duration.ZERO, "", 0, new Peer(new Id<>("none"), "", "", 0, ""), List.of());
 
-        /// @param address of the data path
-        /// @param port for images and volumes, TCP
+        /// @param address the address of the data path
+        /// @param port the port for images and volumes, TCP
         /// @param tunnelled its address in the ingress network; empty if it has none
         public record Peer(Id<Node> id, String hostname, String address, int port, String tunnelled) {}
     }

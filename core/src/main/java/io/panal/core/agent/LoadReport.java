@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// The load of services that scale, as one node sees it. It replaces the node's former report, and omits a service
 /// that has no load and has had no request since then.
 ///
-/// @param requests by the service's id: those that are open or waiting at this node's proxy
+/// @param requests the requests that are open or waiting at this node's proxy, by the service's id
 /// @param millicores by the service's id: what its tasks on this node use
 /// @param withAnonymousFiles ids of services whose task here has files in an anonymous volume
 public record LoadReport(

@@ -11,10 +11,11 @@ import java.util.Optional;
 ///
 /// @param order empty for a container that was found at the start and is not in any orders yet
 /// @param containerId empty before the container is created
-/// @param ports of the node that lead only to this task, with their numbers; empty before the task is prepared
-/// @param facts as in [AgentEvent.Prepared]; empty for a container that was found at the start
+/// @param ports the ports of the node that lead only to this task, with their numbers; empty before the task is
+///     prepared
+/// @param facts the facts, as in [AgentEvent.Prepared]; empty for a container that was found at the start
 /// @param status the state for the leader; empty until there is something to report
-/// @param checkOutput of the health check that made it unhealthy; otherwise empty
+/// @param checkOutput the output of the health check that made it unhealthy; otherwise empty
 record LocalTask(
         Optional<Assignment> order,
         Phase phase,

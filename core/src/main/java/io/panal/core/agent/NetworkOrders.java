@@ -39,7 +39,7 @@ public record NetworkOrders(
         https = https == null ? Https.NONE : https;
     }
 
-    /// Without certificates.
+    /// Orders without certificates.
     public NetworkOrders(
             String nodeAddress,
             int dataPathPort,
@@ -53,9 +53,9 @@ public record NetworkOrders(
     /// What the node's proxy needs beside the routes, which are in the ingress network's services.
     ///
     /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
-    /// @param certificates in the order of their hosts
+    /// @param certificates the certificates, in the order of their hosts
     /// @param closed see [io.panal.core.route.Routes#closed]
-    /// @param tokens of the open HTTP-01 challenges
+    /// @param tokens the tokens of the open HTTP-01 challenges
     /// @param settings see [HttpsSettings#ofProxies]
     public record Https(
             String thumbprint,
@@ -89,7 +89,7 @@ public record NetworkOrders(
     /// @param nodeCidr the node's own address in the network, with prefix length; empty if it has none
     /// @param sealing the keys of an encrypted network; the node must encrypt all of its packets with them
     /// @param peers addresses on other nodes, in alphabetical order
-    /// @param services in the order of their ids
+    /// @param services the services, in the order of their ids
     /// @param named containers of all nodes that belong to no service, and tasks that are not ready yet
     public record Overlay(
             Id<Network> id,
@@ -117,7 +117,7 @@ public record NetworkOrders(
         }
     }
 
-    /// @param ip in the overlay
+    /// @param ip the address in the overlay
     /// @param host the underlay address of its node
     public record Peer(String ip, String host) {}
 
@@ -138,10 +138,10 @@ public record NetworkOrders(
 
     /// A service in a network.
     ///
-    /// @param vip without prefix length; empty with dnsrr
+    /// @param vip the virtual address without prefix length; empty with dnsrr
     /// @param backends addresses of the tasks that accept new connections, in the order of [Backend#task]
     /// @param ports published on every node; only in the ingress network
-    /// @param routes only in the ingress network
+    /// @param routes the service's routes, only in the ingress network
     /// @param authPorts see [io.panal.core.route.Routes#authPorts]
     /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
     public record Balanced(
@@ -163,7 +163,7 @@ public record NetworkOrders(
             authPorts = List.copyOf(authPorts);
         }
 
-        /// Without routes.
+        /// A service without routes.
         public Balanced(
                 Id<Service> id,
                 String name,

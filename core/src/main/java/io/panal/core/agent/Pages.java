@@ -18,7 +18,7 @@ public final class Pages<T> {
     /// An element that differs between two versions; an empty side does not have its key.
     record Change<T>(Optional<T> before, Optional<T> after) {}
 
-    /// @param version of the former list, which is not kept itself: it would keep all lists before it
+    /// @param version the version of the former list, which is not kept itself: it would keep all lists before it
     private record Comparison<T>(Object version, List<Change<T>> changes) {}
 
     private final Function<T, String> key;

@@ -31,7 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class TaskRequests {
     private TaskRequests() {}
 
-    /// @param order with numbers for all its published ports
+    /// @param order the task's order, with numbers for all its published ports
     /// @throws IllegalArgumentException for the user, if the task has no container or an unknown placeholder
     public static CreateContainer of(Assignment order, Id<Node> node, Node.Description description) {
         ContainerSpec spec = container(order);

@@ -16,7 +16,8 @@ import java.util.Optional;
 public sealed interface Upward {
     /// The first message of a session.
     ///
-    /// @param address at which other nodes reach this one; if empty, the leader uses the connection's address
+    /// @param address the address at which other nodes reach this one; if empty, the leader uses the connection's
+    ///     address
     /// @param managerAddress its address for consensus, host:port; empty on a worker
     /// @param keepsOverlays always true, as is `keepsBackends`; a leader of 0.2.0 reads both
     record Hello(
@@ -71,7 +72,7 @@ public sealed interface Upward {
     ///
     /// @param guest chosen by this node; the next orders contain the lease under this id
     /// @param network its name or id
-    /// @param names of the container; its own name comes first
+    /// @param names the names of the container; its own name comes first
     /// @param address the requested address; empty for any
     /// @param disablesIpv6 whether the container has no use for such an address
     record Hosts(

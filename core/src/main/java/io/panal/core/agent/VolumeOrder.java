@@ -54,8 +54,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// A backup to make. Volumes with the same run are frozen together.
     ///
-    /// @param repository the volume's own, in base 64: see [io.panal.core.volume.Repositories]; empty if its secret
-    ///   was removed
+    /// @param repository the volume's own repository, in base 64: see [io.panal.core.volume.Repositories]; empty
+    ///     if its secret was removed
     /// @param author the swarm's name in its snapshots
     /// @param keep as in [io.panal.core.model.VolumeSettings]
     /// @param plausibleBytes if a volume has shrunk from this size, the run deletes no snapshot of any volume
@@ -64,7 +64,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// A backup to restore beside the volume, and to try. Volumes with the same run are tried together.
     ///
-    /// @param command for `sh -c`; empty for the health checks
+    /// @param command the command for `sh -c`; empty for the health checks
     public record Check(String run, FromBackup source, String command, Trial trial) {}
 
     /// Services to run without a network, on data from a backup.
@@ -80,8 +80,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// The node is the target of a transfer.
     ///
-    /// @param images of the volume's services, to pull before they stop
-    /// @param trial for a backup that may be a dump
+    /// @param images the images of the volume's services, to pull before they stop
+    /// @param trial the trial for a backup that may be a dump
     public record Receive(
             String transfer, Volume.Phase phase, Source source, List<TaskImage> images, Optional<Trial> trial)
             implements Role {
@@ -94,11 +94,11 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     public sealed interface Source {}
 
-    /// @param address without port
+    /// @param address the address without port
     /// @param port the node's [Node#transferPort]
     public record FromNode(Id<Node> node, String address, int port) implements Source {}
 
-    /// @param repository as in [Backup]
+    /// @param repository the repository, as in [Backup]
     /// @param volume the name under which it was saved
     /// @param snapshot its id, or `latest`
     public record FromBackup(String repository, String volume, String snapshot) implements Source {}

@@ -36,7 +36,7 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
     }
 
-    /// @param epoch of the order that it answers
+    /// @param epoch the epoch of the order that it answers
     public record Report(Id<Volume> volume, long epoch, News news) {
         public Report {
             Objects.requireNonNull(volume, "a report needs a volume");
@@ -50,7 +50,7 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
 
     /// The owner has the data.
     ///
-    /// @param ownEpoch of its copy
+    /// @param ownEpoch the epoch of its copy
     /// @param sizeBytes negative before it was measured
     /// @param notice what must still happen before the data is whole; empty if nothing
     public record Kept(long ownEpoch, long sizeBytes, String notice) implements News {

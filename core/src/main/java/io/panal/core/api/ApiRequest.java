@@ -2,8 +2,8 @@ package io.panal.core.api;
 
 /// A request of the Engine API.
 ///
-/// @param method in capital letters
-/// @param path without the version prefix, decoded, beginning with `/`
+/// @param method the HTTP method in capital letters
+/// @param path the path without the version prefix, decoded, beginning with `/`
 /// @param body empty if there is none
 /// @param registryAuth the header `X-Registry-Auth`; empty if there is none
 public record ApiRequest(String method, String path, Query query, String body, String registryAuth) {

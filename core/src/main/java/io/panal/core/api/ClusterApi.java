@@ -40,7 +40,7 @@ public final class ClusterApi {
         return handle(request, view, standing, Optional.empty());
     }
 
-    /// @param sight of a user who is no administrator
+    /// @param sight the visibility of a user who is no administrator
     public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Sight> sight) {
         String asked = request.method() + " " + request.path();
         Optional<Operation> operation =

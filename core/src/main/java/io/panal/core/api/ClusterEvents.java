@@ -35,7 +35,7 @@ public final class ClusterEvents {
     private ClusterEvents() {}
 
     /// @param before the state before the batch
-    /// @return in the order of the changes
+    /// @return the events, in the order of the changes
     public static List<ClusterEvent> of(View before, Batch batch) {
         List<ClusterEvent> events = new ArrayList<>();
         Map<String, Stored<?>> former = new TreeMap<>();

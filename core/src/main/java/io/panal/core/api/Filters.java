@@ -14,7 +14,7 @@ import tools.jackson.databind.node.NullNode;
 
 /// The parameter `filters`: an object matches if it matches one of the values for each key.
 ///
-/// @param values in the order of the request; a missing key matches every object
+/// @param values the values, in the order of the request; a missing key matches every object
 public record Filters(Map<String, List<String>> values) {
     /// Matches every object.
     public static final Filters NONE = new Filters(new TreeMap<>());

@@ -20,7 +20,7 @@ public final class HostRequests {
     private static final String NETWORKING = "NetworkingConfig";
     private static final String COMPOSE_PROJECT = "com.docker.compose.project";
 
-    /// @param warnings for the client, about ignored fields
+    /// @param warnings warnings for the client, about ignored fields
     public record Read<T>(T body, List<String> warnings) {}
 
     private HostRequests() {}
@@ -36,7 +36,7 @@ public final class HostRequests {
 
     /// Reads the body of `POST /containers/create`.
     ///
-    /// @param minor of the API's version 1
+    /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
     public static Read<CreateContainer> creation(String text, int minor) {
         if (text.isBlank()) {
@@ -76,7 +76,7 @@ public final class HostRequests {
 
     /// Reads the body of `POST /containers/X/update`.
     ///
-    /// @param minor of the API's version 1
+    /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
     public static Read<UpdateContainer> update(String text, int minor) {
         Shape.Fitted read = fit(text, UpdateContainer.class);
@@ -86,7 +86,7 @@ public final class HostRequests {
 
     /// Reads the body of `POST /networks/create` for a network of this host.
     ///
-    /// @param minor of the API's version 1
+    /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
     public static Read<CreateNetwork> network(String text, int minor) {
         Shape.Fitted read = fit(text, CreateNetwork.class);

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// The settings of `swarm init`, which change the defaults or, with `--force-new-cluster`, the swarm's own.
 ///
 /// @param spec JSON of a part of the swarm's spec; never store one that [#namesAuthority], as it may contain a key
-/// @param availability of this node; empty for no change
+/// @param availability the availability of this node; empty for no change
 public record InitSettings(String spec, Optional<Node.Availability> availability) {
     public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
 

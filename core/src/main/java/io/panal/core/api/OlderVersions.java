@@ -18,7 +18,7 @@ final class OlderVersions {
     private OlderVersions() {}
 
     /// @param body  of `POST /containers/create`, as [Shape] returns it, with all its parts
-    /// @param minor of version 1
+    /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal 400 for values that the client's version does not have
     static void adapt(ObjectNode body, int minor) {
         ObjectNode host = (ObjectNode) body.path("HostConfig");
@@ -72,7 +72,7 @@ final class OlderVersions {
         return warnings;
     }
 
-    /// @param body of `POST /containers/X/update`
+    /// @param body the body of `POST /containers/X/update`
     static void adaptUpdate(ObjectNode body, int minor) {
         if (minor < 40) {
             // These clients send a zero that their users have not asked for.
@@ -80,7 +80,7 @@ final class OlderVersions {
         }
     }
 
-    /// @param body of `POST /networks/create`
+    /// @param body the body of `POST /networks/create`
     static void adaptNetwork(ObjectNode body, int minor) {
         if (minor < 48) {
             body.remove("EnableIPv4");

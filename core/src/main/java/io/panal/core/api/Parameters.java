@@ -24,7 +24,7 @@ public final class Parameters {
 
     private Parameters() {}
 
-    /// @param minor of the client's API version 1
+    /// @param minor the minor number of the client's API version 1
     /// @throws ApiRefusal 400 for a value of the wrong type, in dockerd's words
     public static <T extends Record> T read(Query query, Class<T> type, int minor) {
         ObjectNode tree = JSON.objectNode();

@@ -37,7 +37,7 @@ final class Shape {
     private static final String IGNORED = " is ignored: ";
 
     /// @param tree the body with the record's spelling of names; unknown fields stay in it
-    /// @param warnings for the client, about fields that have a value and no effect
+    /// @param warnings warnings for the client, about fields that have a value and no effect
     record Fitted(ObjectNode tree, List<String> warnings) {
         /// Drops the warning about a field of the body that repeats a parameter, which does have an effect.
         Fitted besideParameter(String name) {

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param certificate PEM; empty if the request gives none
 /// @param key PEM; empty if only an external CA has it
 public record SigningCa(String certificate, String key) {
-    /// @param spec as the client has sent it
+    /// @param spec the spec as the client has sent it
     static SigningCa of(JsonNode spec) {
         ObjectNode authority = FieldNames.caseless(spec.path("CAConfig"));
         return new SigningCa(

@@ -35,7 +35,7 @@ public record PackedFiles(List<Entry> entries) {
     }
 
     /// @param path below the top, such as `css/site.css`
-    /// @param content of a file, or the target of a link; must not be changed
+    /// @param content the content of a file, or the target of a link; must not be changed
     @SuppressWarnings("ArrayRecordComponent")
     public record Entry(String path, Kind kind, int mode, Owner owner, byte[] content) {
         /// The size of the packed entry.

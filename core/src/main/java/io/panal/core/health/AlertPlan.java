@@ -155,7 +155,7 @@ public final class AlertPlan {
         return kept;
     }
 
-    /// Those that were sent as warnings, and have been critical for a while. The way back is no news.
+    /// The problems that were sent as warnings, and have been critical for a while. The way back is no news.
     private List<Problem> worsened(List<Problem> causes, Duration now) {
         List<Problem> worse = causes.stream()
                 .filter(problem -> problem.severity() == Severity.CRITICAL
@@ -176,7 +176,7 @@ public final class AlertPlan {
                 : sent;
     }
 
-    /// Without those that another problem of the list explains.
+    /// The problems, without those that another problem of the list explains.
     private static List<Problem> causes(List<Problem> all) {
         Map<String, Instant> named = new TreeMap<>();
         all.stream()

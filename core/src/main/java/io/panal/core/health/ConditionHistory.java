@@ -18,7 +18,7 @@ public final class ConditionHistory {
     private Map<String, Entry> entries = Map.of();
 
     /// @param uptime monotonic
-    /// @return those that have lasted for their kind's time, each with its beginning
+    /// @return the conditions that have lasted for their kind's time, each with its beginning
     public List<Condition> after(List<Condition> found, Instant now, Duration uptime) {
         Map<String, Entry> next = new LinkedHashMap<>();
         for (Condition fresh : found) {

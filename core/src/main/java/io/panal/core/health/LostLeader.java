@@ -14,7 +14,7 @@ public final class LostLeader {
     /// as one that is left alone. So the cure names it only if the silent ones are too few for a leader of their
     /// own.
     ///
-    /// @param managers the other ones that have a vote, by name, with the answers of their ports
+    /// @param managers the other managers that have a vote, by name, with the answers of their ports
     public static Condition of(Map<String, Candidacy.Answer> managers) {
         List<String> silent = named(managers, Candidacy.Answer.SILENT);
         List<String> closed = named(managers, Candidacy.Answer.REFUSES);

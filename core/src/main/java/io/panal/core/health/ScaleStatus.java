@@ -11,8 +11,8 @@ import java.util.Optional;
 /// How a service scales; the answer to `GET /panal/services/NAME/scaling`.
 ///
 /// @param measure `requests` or `cpu`
-/// @param load the present one, in words
-/// @param steps with the times of the leader's clock
+/// @param load the present load, in words
+/// @param steps the steps, with the times of the leader's clock
 public record ScaleStatus(
         long min,
         long max,

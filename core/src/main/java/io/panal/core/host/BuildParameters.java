@@ -21,7 +21,7 @@ public final class BuildParameters {
 
     /// The input of a build.
     ///
-    /// @param buildargs one without a value is not set at the client either
+    /// @param buildargs an argument without a value is not set at the client either
     /// @param target    the requested stage; empty for the last one
     public record Source(
             String dockerfile,

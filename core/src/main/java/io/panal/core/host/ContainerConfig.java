@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /// What runs in a container, independent of its host (Engine API, ContainerConfig).
 ///
-/// @param exposedPorts as the client wrote them, each with an empty object; see [#ports]
+/// @param exposedPorts the ports, as the client wrote them, each with an empty object; see [#ports]
 /// @param volumes      paths in the container, each with an empty object
 /// @param macAddress   on the network in its network mode
 /// @param networkDisabled means the network mode `none`, whatever the request says of networks

@@ -7,7 +7,7 @@ import java.util.Map;
 @GoName("container.CreateRequest")
 public record CreateContainer(
         @JsonUnwrapped ContainerConfig config, HostConfig hostConfig, NetworkingConfig networkingConfig) {
-    /// @param endpointsConfig by network name or id
+    /// @param endpointsConfig the endpoints, by network name or id
     @GoName("network.NetworkingConfig")
     public record NetworkingConfig(Map<String, EndpointConfig> endpointsConfig) {}
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /// A container's settings for one network (Engine API, EndpointSettings).
 ///
-/// @param ipAddress from an earlier `inspect`; shows whether the MAC address was chosen or derived from this
-/// address
+/// @param ipAddress the address from an earlier `inspect`; shows whether the MAC address was chosen or derived
+///     from this address
 /// @param driverOpts its interface's name, and kernel settings for it
 /// @param gwPriority of all networks with a gateway, the one with the highest priority gets the default route;
 /// equal ones are ordered by name

@@ -105,7 +105,7 @@ public record HostConfig(
 
     /// The same container with these shared namespaces.
     ///
-    /// @param usualRuntime for a container that names no runtime
+    /// @param usualRuntime the runtime for a container that names no runtime
     public HostConfig sharing(String pidMode, String ipcMode, String usualRuntime) {
         var other = new Namespaces(
                 namespaces.networkMode(),
@@ -140,8 +140,8 @@ public record HostConfig(
     /// Its file systems besides its image.
     ///
     /// @param tmpfs   options of mount(8) by path in the container
-    /// @param shmSize of `/dev/shm`, in bytes
-    /// @param volumeDriver for the volumes in `binds`, and for anonymous ones
+    /// @param shmSize the size of `/dev/shm`, in bytes
+    /// @param volumeDriver the driver for the volumes in `binds`, and for anonymous ones
     @JsonInclude(Include.NON_DEFAULT)
     @Refused(
             field = "StorageOpt",
@@ -188,7 +188,7 @@ public record HostConfig(
     @GoName("blkiodev.WeightDevice")
     public record DiskWeight(String path, int weight) {}
 
-    /// @param path of the device
+    /// @param path the path of the device
     @GoName("blkiodev.ThrottleDevice")
     public record DiskRate(String path, @Unsigned long rate) {}
 

@@ -15,7 +15,7 @@ public @interface Parameter {
     /// The first minor version of API 1 with this parameter. As in dockerd, it is ignored from older clients.
     int since() default 0;
 
-    /// The last one with this parameter.
+    /// The last minor version with this parameter.
     int until() default Integer.MAX_VALUE;
 
     /// Whether its value is one JSON document, although the component is a list of texts.

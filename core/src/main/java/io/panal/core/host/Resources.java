@@ -52,7 +52,7 @@ public record Resources(
                 blkioWeight);
     }
 
-    /// The same without a share of the disks.
+    /// The same resources without a share of the disks.
     public Resources unweighted() {
         return new Resources(
                 cpuShares,

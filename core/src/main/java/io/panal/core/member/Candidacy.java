@@ -62,7 +62,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     ///
     /// @param leader the leader that this member follows, even if it has died since
     /// @param silence time since the leader's last message; zero if there is no leader
-    /// @param members those with a vote, in the order of their ids
+    /// @param members the members with a vote, in the order of their ids
     public record Seen(Role role, Optional<Id<Node>> leader, Duration silence, List<Id<Node>> members)
             implements Event {
         public Seen {
@@ -147,7 +147,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// A time without a leader.
     ///
     /// @param gone the leader that seems dead, and so has no turn
-    /// @param round from 0
+    /// @param round the round's number, from 0
     /// @param turn when this member stands if there is still no leader
     /// @param latest the latest time to which others can postpone this turn, because a member that can never win
     ///     may ask again and again

@@ -38,7 +38,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// The leader was still leading when it answered, and its state contains every change that was acknowledged
     /// before the question.
     ///
-    /// @param version of its state
+    /// @param version the version of its state
     public record Confirmed(long version) implements Event {}
 
     /// No leader received the request.
@@ -51,7 +51,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
 
     /// This manager has halted, as when its disk is full.
     ///
-    /// @param why for the user
+    /// @param why the reason for the user
     /// @param alone whether it is the only manager; its state is then the newest
     public record Halted(String why, boolean alone) implements Event {}
 

@@ -35,7 +35,7 @@ public final class LogAdmission {
 
     /// What this member's own log says.
     ///
-    /// @param index of the entry that lists the members
+    /// @param index the index of the entry that lists the members
     /// @param nodes all members, including those that are joining or leaving; empty before a leader has sent the
     ///     list
     /// @param isIn whether this member is on the list; false while it receives the log from its beginning
@@ -49,7 +49,7 @@ public final class LogAdmission {
 
     /// Another member's answer: its last committed list of members, without a change in progress.
     ///
-    /// @param index of the entry that lists them; the highest one is the newest
+    /// @param index the index of the entry that lists them; the highest one is the newest
     public record Said(long index, Set<Id<Node>> nodes) {
         public Said {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// What a node observes about its membership at one moment.
 ///
-/// @param orders the last ones since the daemon's start
+/// @param orders the last orders since the daemon's start
 /// @param newestGeneration the highest that another manager has proven; 0 if none has
 public record NodeFacts(
         Optional<Membership.Orders> orders,

@@ -22,7 +22,7 @@ public final class NodeReconciler {
     private final NodeFacts.Disk disk;
     private final NodeFacts.Keys keys;
 
-    /// Without those of a swarm that this node's log has replaced.
+    /// The orders, without those of a swarm that this node's log has replaced.
     private final Optional<Membership.Orders> orders;
 
     private NodeReconciler(NodeFacts facts) {

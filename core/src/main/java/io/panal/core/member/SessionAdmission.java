@@ -36,7 +36,7 @@ public final class SessionAdmission {
         this.self = self;
     }
 
-    /// @param node as the state has it
+    /// @param node the node as the state has it
     /// @return empty if the host gets the session
     public Optional<Downward.Taken> opened(Node node, String session, Upward.Hello hello, Instant now) {
         String host = hello.report().map(Membership.Report::host).orElse("");

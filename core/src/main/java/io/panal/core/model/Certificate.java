@@ -9,7 +9,7 @@ import java.util.Optional;
 ///
 /// @param id the host name
 /// @param order under way at an authority; the next leader continues it
-/// @param failure of the last attempt; empty after a success
+/// @param failure the failure of the last attempt; empty after a success
 public record Certificate(
         Id<Certificate> id, Meta meta, Optional<Issued> issued, Optional<Order> order, Optional<Failure> failure)
         implements Stored<Certificate> {
@@ -35,7 +35,7 @@ public record Certificate(
 
     /// @param keys PEM of the public and the private key that the certificate will have
     /// @param token that nodes answer for HTTP-01; empty if they need not
-    /// @param record for DNS-01; it is stored before it is published, so that any leader can remove it
+    /// @param record the record for DNS-01; it is stored before it is published, so that any leader can remove it
     public record Order(String source, String url, String keys, String token, Optional<TxtRecord> record) {
         /// Nodes always answer this one, so that the leader can try a name.
         public static final String TEST_TOKEN = "panal-test";
@@ -47,7 +47,7 @@ public record Certificate(
     }
 
     /// @param name after all CNAME records, with a dot at its end
-    /// @param zone as the settings name it
+    /// @param zone the zone as the settings name it
     public record TxtRecord(String name, String value, String zone) {}
 
     /// @param count failures in a row

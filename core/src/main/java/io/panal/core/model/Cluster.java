@@ -82,7 +82,7 @@ public record Cluster(
 
     /// @param caCertificate PEM; the root certificate that every node trusts
     /// @param caKey PEM; never shown by the API; empty if only an external CA has it
-    /// @param tlsInfo of this root certificate
+    /// @param tlsInfo the TLS details of this root certificate
     /// @param rotation the change to another root certificate; empty if none is in progress
     /// @param generationKey PEM of a certificate and key that sign the log's generations if `caKey` is empty
     public record Authority(

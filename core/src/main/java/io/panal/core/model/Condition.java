@@ -196,7 +196,7 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         return new Condition(kind, subject, severity, since, next, cure);
     }
 
-    /// The same as long as the condition lasts, although its texts may change.
+    /// A key that stays the same as long as the condition lasts, although its texts may change.
     public String key() {
         return kind.word() + (subject.isEmpty() ? "" : "/" + subject);
     }

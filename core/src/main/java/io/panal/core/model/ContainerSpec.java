@@ -176,7 +176,7 @@ public record ContainerSpec(
         }
 
         /// @param mode    permissions of the file system's root, as a number
-        /// @param options of mount(8); each is a name, or a name and a value
+        /// @param options the options of mount(8); each is a name, or a name and a value
         @JsonInclude(Include.NON_EMPTY)
         public record TmpfsOptions(
                 @JsonInclude(Include.NON_DEFAULT) long sizeBytes,

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 /// One run of `stack deploy`. The services of one compose file may write to one volume; others may not.
 ///
-/// @param id the same for all requests of the run; empty for a request that is part of none
+/// @param id an id that is the same for all requests of the run; empty for a request that is part of none
 /// @param companions names of the services that a compose file has let write to a volume with this one
-/// @param neighbours those that share one too, but where one of the two only reads
+/// @param neighbours the services that share a volume too, but where one of the two only reads
 /// @param isListed whether the client has named all companions. The stock client names none: only the id connects
 ///   its services
 /// @param author empty in a swarm without users

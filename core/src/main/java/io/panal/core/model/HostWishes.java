@@ -11,7 +11,7 @@ import java.util.Map;
 /// Names and values are those of the Engine API's HostConfig. Empty, zero and false have no effect.
 ///
 /// @param pidMode `host` or empty; `ipcMode` may also be `none`, `private` or `shareable`
-/// @param shmSize of `/dev/shm`, in bytes
+/// @param shmSize the size of `/dev/shm`, in bytes
 /// @param networkMode `host` or `none`
 @JsonInclude(Include.NON_DEFAULT)
 public record HostWishes(

@@ -76,7 +76,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return half;
     }
 
-    /// @param bits of 64; below one, the mask is empty
+    /// @param bits how many of the 64 bits are set; below one, the mask is empty
     private static long mask(int bits) {
         return bits <= 0 ? 0 : -1L << (64 - bits);
     }

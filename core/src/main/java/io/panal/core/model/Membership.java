@@ -36,7 +36,7 @@ public record Membership(
     /// Names one copy of the log.
     ///
     /// @param member `NODE.n`; never used for a second copy
-    /// @param generation from 1; a forced new swarm and a restore raise it
+    /// @param generation the generation's number, from 1; a forced new swarm and a restore raise it
     public record LogId(String member, long generation) {
         public LogId {
             member = Printable.line(member, NAME_CHARACTERS_MAX);
@@ -46,7 +46,7 @@ public record Membership(
     /// What a node says about itself. It may be hostile, so its texts are cut.
     ///
     /// @param host differs between two hosts that run at once, also if one has a copy of the other's disk
-    /// @param log the one on its disk
+    /// @param log the log on its disk
     /// @param managerAddress host:port; empty without a log
     /// @param problem what keeps it from its role, for a user; empty if nothing does
     /// @param conditions what it finds wrong with its host

@@ -169,7 +169,7 @@ public record Network(
             }
         }
 
-        /// @param present in base 64, like `next`
+        /// @param present the present key in base 64, like `next`
         public static Sealing begun(String present, String next, Instant now) {
             return new Sealing(List.of(new Key(1, present), new Key(2, next)), now);
         }
@@ -188,7 +188,7 @@ public record Network(
         }
     }
 
-    /// @param generation from 1
+    /// @param generation the generation's number, from 1
     /// @param secret 256 bits in base 64
     public record Key(int generation, String secret) {
         /// Omits the secret, so that no log contains it.

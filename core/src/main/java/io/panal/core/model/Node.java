@@ -275,8 +275,9 @@ public record Node(
 
     /// What a node reports about itself when it asks to join.
     ///
-    /// @param address at which other nodes reach it; if empty, the leader uses the connection's address
-    /// @param udpPorts those that programs of its host use; only the managers know the swarm's data path port
+    /// @param address the address at which other nodes reach it; if empty, the leader uses the connection's
+    ///     address
+    /// @param udpPorts the ports that programs of its host use; only the managers know the swarm's data path port
     public record Arrival(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
         public Arrival {
             udpPorts = List.copyOf(udpPorts);
@@ -322,7 +323,8 @@ public record Node(
     /// @param engine version, labels and plugins
     /// @param hostSubnets subnets in which the host has addresses or to which it has routes, such as
     ///     192.168.1.0/24. New networks avoid them. Not shown to users.
-    /// @param hostAddresses of its interfaces, on which services can publish ports. Not shown to users.
+    /// @param hostAddresses the addresses of its interfaces, on which services can publish ports. Not shown to
+    ///     users.
     /// @param transferPort where it serves images and volumes; empty for [#TRANSFER_PORT]
     @JsonInclude(Include.NON_EMPTY)
     public record Description(

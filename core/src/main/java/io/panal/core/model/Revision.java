@@ -10,9 +10,9 @@ import java.util.Optional;
 ///
 /// @param hostPorts ports that each task publishes on its own node
 /// @param extensions settings of tasks beyond Docker's specification
-/// @param registryAuth for pulling the image; base 64, as the client sent it; empty if none
-/// @param managerDigest of the image that a manager had under the spec's tag, for nodes that get none from a registry;
-///     empty if the spec has a digest or the manager had no such image
+/// @param registryAuth the credentials for pulling the image; base 64, as the client sent it; empty if none
+/// @param managerDigest the digest of the image that a manager had under the spec's tag, for nodes that get none
+///     from a registry; empty if the spec has a digest or the manager had no such image
 /// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once
 public record Revision(
         Id<Revision> id,

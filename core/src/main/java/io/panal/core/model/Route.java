@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// The constructor accepts only characters that mean nothing in a proxy's configuration, also from a leader's orders.
 ///
-/// @param host in lower case; `*.example.com` stands for one more label
+/// @param host the host name in lower case; `*.example.com` stands for one more label
 /// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
 ///     `/apiary`, and `/api$` covers nothing below it
 public record Route(
@@ -57,7 +57,8 @@ public record Route(
 
     /// Each route has its own rules in the leader and in every node's orders. Call this before making them.
     ///
-    /// @param characters of the labels and passwords behind a service's rules, counted once for each route
+    /// @param characters the length of the labels and passwords behind a service's rules, counted once for each
+    ///     route
     /// @throws IllegalArgumentException with a message for the user
     public static void requireWeight(long characters) {
         if (characters > WEIGHT_MAX) {
@@ -72,7 +73,7 @@ public record Route(
         return texts.mapToLong(text -> text.toString().length()).sum();
     }
 
-    /// Without rules.
+    /// A route without rules.
     public Route(String host, String path, int port) {
         this(host, path, port, List.of());
     }

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 ///
 /// @param isOfTraefik whether they come from Traefik's labels, which count only if [HttpsSettings] says so
 /// @param problem why there are no routes, or why they refuse everybody; empty if all is well
-/// @param routers those of Traefik whose rule can be read. With a problem, the ports of their routes mean nothing
+/// @param routers the routers of Traefik whose rule can be read. With a problem, the ports of their routes mean
+///     nothing
 public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
     public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 

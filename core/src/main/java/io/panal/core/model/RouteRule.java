@@ -60,7 +60,7 @@ public sealed interface RouteRule {
 
     /// Sends the client to the same path and query of another host.
     ///
-    /// @param status for GET; other methods get 308 for 301, and 307 for 302
+    /// @param status the status for GET; other methods get 308 for 301, and 307 for 302
     record Redirect(String host, int status) implements RouteRule {
         public Redirect {
             Route.requireHost(host);
@@ -107,8 +107,8 @@ public sealed interface RouteRule {
     /// Asks another service about each request. A status of 2xx lets it pass, and any other answer goes to the
     /// client.
     ///
-    /// @param path with its query
-    /// @param headers of the answer, which replace those of the request
+    /// @param path the path with its query
+    /// @param headers the headers of the answer, which replace those of the request
     record ForwardAuth(String service, int port, String path, List<String> headers) implements RouteRule {
         private static final Pattern ADDRESS = Pattern.compile("(?:http://)?([\\w-]++)(?::([0-9]{1,5}))?(/.*)?");
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// @param baseVersion since this version only the leader has changed the service, so a client's update that is
 ///     based on it loses nothing; 0 if a user has made the last change
-/// @param steps the last ones, oldest first
+/// @param steps the last steps, oldest first
 /// @param overload present while the load needs more than `max`; its count is what was needed at first
 /// @param isStopped whether a user has scaled it to zero; no request wakes it then
 public record Scaling(

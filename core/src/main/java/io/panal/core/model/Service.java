@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param endpoint ports and addresses, chosen by the allocator
 /// @param previousSpec the spec to which `rollback` returns
 /// @param rebalance the last moves of its tasks that a user has asked for
-/// @param deployment the last one that has written it; empty if only release 0.1.0 has
+/// @param deployment the last deployment that has written it; empty if only release 0.1.0 has
 @JsonInclude(Include.NON_EMPTY)
 public record Service(
         Id<Service> id,
@@ -277,9 +277,9 @@ public record Service(
                 scaling);
     }
 
-    /// @param spec for which ports and addresses were allocated; if it differs from the service's spec, they must
-    ///     be allocated again
-    /// @param ports with all published ports filled in
+    /// @param spec the spec for which ports and addresses were allocated; if it differs from the service's spec,
+    ///     they must be allocated again
+    /// @param ports the ports, with all published ports filled in
     @JsonInclude(Include.NON_EMPTY)
     public record Endpoint(
             @JsonInclude(Include.ALWAYS) Optional<ServiceSpec.EndpointSpec> spec,
@@ -293,7 +293,7 @@ public record Service(
         }
     }
 
-    /// @param addr with its prefix length; empty with dnsrr
+    /// @param addr the address with its prefix length; empty with dnsrr
     @JsonInclude(Include.NON_EMPTY)
     public record VirtualIp(Id<Network> networkId, String addr) {}
 

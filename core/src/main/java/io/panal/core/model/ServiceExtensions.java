@@ -138,7 +138,7 @@ public record ServiceExtensions(
     /// One command. Empty fields use the service's settings.
     ///
     /// @param environment `NAME=value`, in addition to the service's variables
-    /// @param image only for `pre_start`
+    /// @param image the hook's image, only for `pre_start`
     /// @param perReplica only for `pre_start`: whether the command runs before each task instead of once for the
     ///     service
     @JsonInclude(Include.NON_EMPTY)

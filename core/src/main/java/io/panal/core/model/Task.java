@@ -26,8 +26,8 @@ public record Task(
         List<Attachment> networksAttachments)
         implements Stored<Task> {
 
-    /// @param slot from 1, or from 0 for a job, as Docker's clients expect; [#GLOBAL] for a task that is bound to
-    ///     a node
+    /// @param slot the slot's number, from 1, or from 0 for a job, as Docker's clients expect; [#GLOBAL] for a
+    ///     task that is bound to a node
     public record Origin(Id<Service> serviceId, int slot, Id<Revision> revision, long jobIteration) {
         /// The slot of every task of a global service.
         public static final int GLOBAL = -1;
@@ -56,7 +56,7 @@ public record Task(
 
     /// The task's addresses in a network.
     ///
-    /// @param addresses with their prefix length: 10.0.0.5/24
+    /// @param addresses the addresses with their prefix length: 10.0.0.5/24
     /// @param forRoutes whether this is the ingress network, and the task is there only for routes
     public record Attachment(
             Id<Network> network,

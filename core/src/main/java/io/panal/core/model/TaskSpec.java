@@ -102,7 +102,7 @@ public record TaskSpec(
     }
 
     /// @param constraints expressions such as `node.role==manager`
-    /// @param maxReplicas on each node; 0 for no limit
+    /// @param maxReplicas the most tasks on each node; 0 for no limit
     @JsonInclude(Include.NON_EMPTY)
     public record Placement(
             List<String> constraints,

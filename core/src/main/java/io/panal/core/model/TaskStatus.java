@@ -46,7 +46,8 @@ public record TaskStatus(
     }
 
     /// @param exitCode 0 while the container is running
-    /// @param imageDigest of the container's image; empty if the task's spec has it. Clients do not see it
+    /// @param imageDigest the digest of the container's image; empty if the task's spec has it. Clients do not see
+    ///     it
     /// @param hasLocalData whether it writes to a volume that binds a directory on a disk of its node
     public record ContainerStatus(
             String containerId,

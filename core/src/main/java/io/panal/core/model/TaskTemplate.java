@@ -52,7 +52,7 @@ public final class TaskTemplate {
         }
     }
 
-    /// @param labels the service's
+    /// @param labels the service's labels
     public TaskTemplate(Subject task, Map<String, String> labels, Id<Node> node, Node.Description description) {
         this(labels);
         values.put(".Service.ID", task.service().value());

@@ -152,7 +152,7 @@ final class TraefikLabels {
                 || router.containsKey("tls.certresolver");
     }
 
-    /// One without entry points is on all of them, and these may bring TLS.
+    /// A router without entry points is on all of them, and these may bring TLS.
     private static boolean isPlain(Map<String, String> router) {
         return !hasTls(router) && !entryPoints(router).isEmpty();
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /// A middleware in a service's labels. Its options and their defaults are those of Traefik 3.7's reference.
 ///
-/// @param options by their names in lower case, such as `basicauth.users`
+/// @param options the options, by their names in lower case, such as `basicauth.users`
 public record TraefikMiddleware(Map<String, String> options) {
     private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
     /// `NAME=VALUE` of all that [#rules] does, or that asks for what Panal always does.

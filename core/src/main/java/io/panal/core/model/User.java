@@ -36,7 +36,7 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
 
     /// What a deployer's services may use outside their stacks.
     ///
-    /// @param names of hosts; `*.example.com` is every name below that
+    /// @param names the names of hosts; `*.example.com` is every name below that
     /// @param repositories secrets to which volumes may be saved; that is no right to read them
     public record Grants(
             List<String> names,

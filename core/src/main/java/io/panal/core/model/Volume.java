@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /// A named local volume that belongs to one node. Tasks that mount it run only there.
 ///
 /// @param name unique in the swarm, and the volume's name on its node
-/// @param labels of the mounts that name it; kept when their services are removed
-/// @param condition as its owner reports it
+/// @param labels the labels of the mounts that name it; kept when their services are removed
+/// @param condition the volume's condition, as its owner reports it
 public record Volume(
         Id<Volume> id,
         Meta meta,
@@ -30,8 +30,9 @@ public record Volume(
     /// Where the data is.
     ///
     /// @param node the owner; empty after a user has given the data up, until a task needs the volume again
-    /// @param hostname the owner's, for messages after it was removed from the swarm
-    /// @param epoch from 1; grows whenever other data becomes the volume. No task starts on a copy of a lower epoch
+    /// @param hostname the owner's host name, for messages after it was removed from the swarm
+    /// @param epoch a number from 1; grows whenever other data becomes the volume. No task starts on a copy of a
+    ///     lower epoch
     /// @param arrival the id of the transfer whose copy is the data of this epoch; empty if the owner creates it
     /// @param former nodes that may still have a copy of a lower epoch under the volume's name
     /// @param isRestored whether this comes from a backup of the swarm's state, so that a node may have a later
@@ -62,7 +63,7 @@ public record Volume(
     /// @param isMoved whether a checked copy took over all its data, so that the node may delete its own later
     public record Former(Id<Node> node, boolean isMoved) {}
 
-    /// @param sizeBytes of its files when they were last measured
+    /// @param sizeBytes the size of its files when they were last measured
     /// @param notice what the owner still waits for; empty if nothing
     public record Condition(State state, long sizeBytes, String notice) {}
 
@@ -90,7 +91,7 @@ public record Volume(
 
     /// A move or a restore: the target makes a copy, which becomes the volume by one entry of the log.
     ///
-    /// @param id the same for all volumes that move together
+    /// @param id an id that is the same for all volumes that move together
     /// @param backup the source of a restore; empty for a move
     public record Transfer(String id, Id<Node> target, Optional<Backup> backup, Phase phase, Progress progress) {
         public static Transfer begun(String id, Id<Node> target, Optional<Backup> backup) {
@@ -142,7 +143,7 @@ public record Volume(
     /// @param error empty if it succeeded
     /// @param result the id of a transfer's target, or of a backup's snapshot
     /// @param warning what has failed after a good backup; empty if nothing
-    /// @param size of a backup's files
+    /// @param size the size of a backup's files
     public record Outcome(
             String id, Instant at, Ending ending, String error, String result, String warning, Optional<Size> size) {
         private static final String CANCELLATION = "it was cancelled";
@@ -258,7 +259,7 @@ public record Volume(
 
     /// A backup that the owner is making or checking.
     ///
-    /// @param id the same for all volumes that are saved together
+    /// @param id an id that is the same for all volumes that are saved together
     /// @param repository the secret with the repository's address and password
     /// @param origin the volume for which it was asked, whose labels apply to companions without their own
     /// @param acceptsSize whether the user has said that its size is right, however small
@@ -270,7 +271,7 @@ public record Volume(
             Optional<Check> check,
             boolean acceptsSize) {}
 
-    /// @param command for `sh -c` in the service's container; empty for its health check
+    /// @param command the command for `sh -c` in the service's container; empty for its health check
     public record Check(String snapshot, String command) {}
 
     /// A volume that has no owner yet.

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Volumes with a driver or its options, such as NFS, are no such volumes. Neither are those whose name depends on
 /// the task or its node.
 ///
-/// @param name with its placeholders filled in
+/// @param name the volume's name, with its placeholders filled in
 /// @param isOfSlot whether the name contains the slot's number
 /// @param isPinned whether the slot's tasks must run where the volume is. They need not if the service has several
 ///     tasks that mount this name, which then get a volume on each node, as in Docker; or if its label says so

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /// The members of the log, as the leader's Raft engine has them.
 ///
-/// @param generation of the log
+/// @param generation the generation of the log
 /// @param members each node's name as a member
 /// @param answering the leader, and the members that have answered its last messages
 /// @param isSettled whether this list is committed, and nobody is being added or removed

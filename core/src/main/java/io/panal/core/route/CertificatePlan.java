@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 /// What the leader has to do about certificates.
 ///
 /// @param obtain the hosts that need a new certificate now
-/// @param inquire those whose authority should be asked when to renew
-/// @param abandon those without a route, whose order may have left a record in DNS
+/// @param inquire the certificates whose authority should be asked when to renew
+/// @param abandon the certificates without a route, whose order may have left a record in DNS
 /// @param forget records that nothing needs any more
 /// @param askAgain when the plan changes without a change of the state
 public record CertificatePlan(
         List<Job> obtain, List<Job> inquire, List<Job> abandon, List<Certificate> forget, Optional<Instant> askAgain) {
-    /// Of the certificates of the swarm's own authority.
+    /// The validity of the certificates of the swarm's own authority.
     public static final Duration LOCAL_VALIDITY = Duration.ofDays(90);
 
     /// They are valid from so long before they are made, for clocks that are behind.
@@ -43,7 +43,7 @@ public record CertificatePlan(
     private static final Duration LONGEST_COUNTED_WAIT = Duration.ofHours(6);
     private static final int REASON_CHARACTERS_MAX = 400;
 
-    /// @param present as it is stored, or [Certificate#wanted]
+    /// @param present the certificate as it is stored, or [Certificate#wanted]
     public record Job(Certificate present, CertificateSource source) {
         /// The record after a failed attempt. Each failure in a row doubles the wait.
         ///

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 ///
 /// It needs no state of Panal, so a client can ask what the services of any swarm would get.
 ///
-/// @param services those that have a name of a [RouteLink]
+/// @param services the services that have a name of a [RouteLink]
 public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String, List<ServiceSpec>> services) {
     private static final String STACK = "com.docker.stack.namespace";
     /// Also ends a chain that contains itself.

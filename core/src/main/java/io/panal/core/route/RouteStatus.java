@@ -22,7 +22,7 @@ import java.util.Optional;
 ///
 /// @param name host and path; empty for a service whose labels are not understood
 /// @param ready the tasks that get requests
-/// @param issuer of the certificate that nodes serve; empty if there is none
+/// @param issuer the issuer of the certificate that nodes serve; empty if there is none
 /// @param own whether the user must renew it
 /// @param problem why there is no route, no certificate, or no new one; empty if all is well
 public record RouteStatus(
@@ -51,7 +51,7 @@ public record RouteStatus(
                 .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
     }
 
-    /// In the order of their names.
+    /// The statuses of all routes, in the order of their names.
     public static List<RouteStatus> all(View view) {
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<RouteStatus> all = new ArrayList<>();

@@ -17,7 +17,7 @@ public sealed interface LeaderWord {
         long request();
     }
 
-    /// Those of the keys in [NodeWord.Spares] that a service needs.
+    /// The keys in [NodeWord.Spares] that a service needs.
     record Needs(long request, List<String> keys) implements Reply {
         public Needs {
             keys = List.copyOf(keys);
@@ -30,7 +30,7 @@ public sealed interface LeaderWord {
     ///     unreachable
     record Source(long request, Optional<Lender> lender) implements Reply {}
 
-    /// @param address without port, as in the cluster's state
+    /// @param address the address without port, as in the cluster's state
     record Lender(Id<Node> node, String address, int port) {}
 
     /// Allows another node to fetch a piece from this node once.

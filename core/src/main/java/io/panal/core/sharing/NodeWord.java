@@ -11,7 +11,7 @@ import java.util.List;
 public sealed interface NodeWord {
     /// The first message of each session: other nodes can fetch pieces from this node.
     ///
-    /// @param port at the node's address; 0 if it serves no pieces
+    /// @param port the port at the node's address; 0 if it serves no pieces
     record Lends(int port) implements NodeWord {
         public Lends {
             if (port < 0 || port > 0xffff) {
@@ -41,7 +41,7 @@ public sealed interface NodeWord {
 
     /// The node would like to remove images. The leader answers with [LeaderWord.Needs].
     ///
-    /// @param keys as of [NeededImages#key]
+    /// @param keys the images' keys, as of [NeededImages#key]
     record Spares(long request, List<String> keys) implements NodeWord {
         public Spares {
             keys = List.copyOf(keys);
@@ -56,8 +56,8 @@ public sealed interface NodeWord {
 
     /// The node has these pieces of an image and can send them to others.
     ///
-    /// @param pieces those that have just arrived, or all after [LeaderWord.Asks]; none if the node does not have
-    ///     the image
+    /// @param pieces the pieces that have just arrived, or all after [LeaderWord.Asks]; none if the node does not
+    ///     have the image
     record Has(String image, List<String> pieces) implements NodeWord {
         public Has {
             pieces = List.copyOf(pieces);

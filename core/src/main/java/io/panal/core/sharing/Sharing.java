@@ -24,7 +24,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     /// Used instead of a piece's digest for connections to the swarm's own registry.
     public static final String REGISTRY = "registry";
 
-    /// The same for connections that announce a push to it.
+    /// Used instead of a digest for connections that announce a push to it.
     public static final String PUSH = "push";
 
     /// The most pieces that a node sends at the same time. With more, all would be slower and none would finish
@@ -50,7 +50,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
 
     private final Map<Id<Node>, Member> members = new TreeMap<>();
     private final Map<String, Copies> images = new TreeMap<>();
-    /// In the order of the requests.
+    /// The waiting demands, in the order of the requests.
     private final Map<Request, Wanted> waiting = new LinkedHashMap<>();
 
     private final Map<Request, Transfer> transfers = new TreeMap<>();

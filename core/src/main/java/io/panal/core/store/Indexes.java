@@ -73,7 +73,7 @@ final class Indexes {
 
     private Indexes() {}
 
-    /// In the order of [Kind#ALL].
+    /// Empty tables, in the order of [Kind#ALL].
     static List<Table<?>> emptyTables() {
         Map<String, Table<?>> tables = new TreeMap<>();
 
@@ -186,7 +186,7 @@ final class Indexes {
 
     /// The position of a slot's tasks in the index.
     ///
-    /// @param node for a global service; empty for all others
+    /// @param node the node's id for a global service; empty for all others
     static Sorted.Place<Task> place(int slot, String node) {
         return new Sorted.Place<>(
                 slot, slot, task -> task.isGlobal() ? boundTo(task).compareTo(node) : 0);

@@ -30,7 +30,7 @@ final class Keyed<V> {
                 .map(Entry::value);
     }
 
-    /// In an order that depends only on the keys.
+    /// The keys, in an order that depends only on the keys.
     Stream<String> keys() {
         return entries.all().stream().map(Entry::key);
     }

@@ -35,7 +35,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<User> USER = new Kind<>("user", User.class);
     public static final Kind<UserAuthority> USER_AUTHORITY = new Kind<>("user authority", UserAuthority.class);
 
-    /// In the order in which snapshots contain them.
+    /// All kinds, in the order in which snapshots contain them.
     public static final List<Kind<?>> ALL = List.of(
             CLUSTER,
             NODE,

@@ -69,13 +69,13 @@ public final class Loads implements Derived<Loads> {
 
     static final Loads NONE = new Loads(Keyed.empty(), Keyed.empty(), Sorted.by(BY_TASKS), Keyed.empty());
 
-    /// By revision.
+    /// The uses, by revision.
     private final Keyed<Use> uses;
     /// Only nodes that have tasks.
     private final Keyed<Load> nodes;
     /// Only nodes that the state contains.
     private final Sorted<Load> ranking;
-    /// By service.
+    /// The shares, by service.
     private final Keyed<Sorted<Share>> shares;
 
     private Loads(Keyed<Use> uses, Keyed<Load> nodes, Sorted<Load> ranking, Keyed<Sorted<Share>> shares) {

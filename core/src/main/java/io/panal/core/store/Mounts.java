@@ -21,7 +21,7 @@ public final class Mounts implements Derived<Mounts> {
 
     /// A service's slots that mount one volume.
     ///
-    /// @param slots in their order, from 1; only the first if all slots mount the same
+    /// @param slots the slots in their order, from 1; only the first if all slots mount the same
     public record User(Id<Service> service, List<Integer> slots) {}
 
     private final Keyed<List<List<VolumeUse>>> byService;
@@ -42,7 +42,7 @@ public final class Mounts implements Derived<Mounts> {
         return bySlot(service).stream().flatMap(List::stream).map(VolumeUse::name);
     }
 
-    /// In the order of the services' ids.
+    /// The volume's users, in the order of the services' ids.
     public List<User> usersOf(String volume) {
         return byVolume.find(volume).orElse(List.of());
     }

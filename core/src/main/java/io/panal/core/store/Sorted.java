@@ -36,7 +36,7 @@ final class Sorted<E> {
 
     /// Converts the first characters of a text to a number that sorts like the text.
     ///
-    /// @param characters at most 9
+    /// @param characters the number of characters, at most 9
     static long number(String text, int characters) {
         long number = 0;
         for (int i = 0; i < characters; i++) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class Table<T extends Stored<T>> {
     /// An index. An object may have several keys.
     ///
-    /// @param order of the objects with the same key
+    /// @param order the order of the objects with the same key
     /// @param <T> the kind
     record Index<T extends Stored<T>>(String name, Function<T, Collection<String>> keys, Sorted.Order<T> order) {
         Index(String name, Function<T, Collection<String>> keys) {

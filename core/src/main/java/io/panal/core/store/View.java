@@ -126,7 +126,7 @@ public final class View {
         return table(Kind.USER);
     }
 
-    /// Also one that was removed.
+    /// The user with this key, also one that was removed.
     public Optional<User> userWithKey(String fingerprint) {
         return users().under(Indexes.BY_KEY, fingerprint).stream().findFirst();
     }
@@ -290,7 +290,7 @@ public final class View {
 
     /// The tasks of one slot, in the order of their ids.
     ///
-    /// @param node for a global service, whose slot is [Task.Origin#GLOBAL]; empty for all others
+    /// @param node the node's id for a global service, whose slot is [Task.Origin#GLOBAL]; empty for all others
     public Collection<Task> tasksIn(Id<Service> service, int slot, String node) {
         return tasks().under(Indexes.BY_SERVICE, service.value(), Indexes.place(slot, node));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Avoid a switch over types here: the first one takes as long as the rest of a short command.
 final class Run {
-    /// In characters that are read or written.
+    /// The limit of work, in characters that are read or written.
     private static final long MOST_WORK = 1 << 20;
 
     private static final long STEP = 32;

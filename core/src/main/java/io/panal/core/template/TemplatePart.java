@@ -89,7 +89,7 @@ sealed interface TemplatePart {
     sealed interface Operand {
         /// Its value.
         ///
-        /// @param arguments of the call; only functions and fields accept any
+        /// @param arguments the arguments of the call; only functions and fields accept any
         @Nullable
         Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments);
 

@@ -44,7 +44,7 @@ public final class Repositories {
         return file.lines().map(line -> derivedLine(line, path) + "\n").collect(Collectors.joining());
     }
 
-    /// The same for a secret, in base 64.
+    /// The derived file for one volume, from a secret, in base 64.
     public static String ofVolume(Secret secret, String volume) {
         String file = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8);
         return Base64.getEncoder().encodeToString(derived(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));

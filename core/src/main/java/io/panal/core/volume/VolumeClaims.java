@@ -128,7 +128,7 @@ public final class VolumeClaims {
     ///
     /// @param services one entry for each slot that mounts any of them
     public record Group(NavigableSet<String> names, List<Service> services) {
-        /// Those that have a place in the state.
+        /// The volumes that have a place in the state.
         public List<Volume> volumes(View view) {
             return names.stream()
                     .flatMap(name -> view.volumeNamed(name).stream())
@@ -185,7 +185,7 @@ public final class VolumeClaims {
         return mounting(List.of(volume), view);
     }
 
-    /// The same for several volumes. It reads each node's tasks once.
+    /// The tasks that mount any of these volumes. It reads each node's tasks once.
     public static List<Task> mounting(Collection<Volume> volumes, View view) {
         Map<Id<Node>, Set<String>> byOwner = new LinkedHashMap<>();
         for (Volume volume : volumes) {

@@ -155,7 +155,7 @@ public final class VolumeWriters {
                 .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 
-    /// The same for a new service that could not be refused, because the rest of its file was not known.
+    /// The reason for a new service that could not be refused, because the rest of its file was not known.
     private static Optional<String> severalNewTasks(Service service, View view) {
         // All slots have the same scattered volumes, and this runs for each waiting task.
         Optional<String> several = Stream.of(service)

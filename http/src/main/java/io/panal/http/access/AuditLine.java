@@ -11,8 +11,8 @@ import java.util.Objects;
 /// @param key the beginning of its fingerprint
 /// @param from an IP address, `socket`, or [#RELAYED]
 /// @param result `ok`, `denied`, `failed` or `unknown`
-/// @param fields those that an update changes
-/// @param status of the answer; 0 if the client left before it
+/// @param fields the fields that an update changes
+/// @param status the status of the answer; 0 if the client left before it
 public record AuditLine(
         Instant time,
         String node,

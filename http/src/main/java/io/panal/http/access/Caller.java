@@ -55,7 +55,7 @@ public final class Caller {
                 call.names().getOrDefault("id", call.names().getOrDefault("name", "")), "", List.of());
     }
 
-    /// Only on the thread that the [Gate] has let in.
+    /// The present caller, only on the thread that the [Gate] has let in.
     public static Caller current() {
         return CURRENT.get();
     }
@@ -116,7 +116,7 @@ public final class Caller {
         return limited().map(own -> new Sight(own, own.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
-    /// As in [AuditLine#user].
+    /// The caller's name, as in [AuditLine#user].
     public String name() {
         if (name.isEmpty()) {
             Exchange exchange = call.exchange();

@@ -41,7 +41,7 @@ public final class Gate {
         /// May be old; empty unless this node is a manager.
         Optional<View> copy();
 
-        /// With every change that was answered before the call.
+        /// The state with every change that was answered before the call.
         ///
         /// @throws IOException if no leader confirms that
         View view() throws IOException;

@@ -9,8 +9,8 @@ import java.time.Instant;
 /// @param sizeBytes size of the following content; zero except for files
 /// @param link      the target of a link; otherwise empty
 /// @param device    major and minor number of a device
-/// @param capabilities of a program file, the bytes of `security.capability` as [FileNames] encodes them; usually
-///   empty
+/// @param capabilities the capabilities of a program file, the bytes of `security.capability` as [FileNames]
+///     encodes them; usually empty
 public record TarEntry(
         String name,
         Kind kind,
@@ -51,7 +51,7 @@ public record TarEntry(
         }
     }
 
-    /// By number.
+    /// A user and a group, by number.
     public record Owner(long user, long group) {
         public static final Owner ROOT = new Owner(0, 0);
     }

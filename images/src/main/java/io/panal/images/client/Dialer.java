@@ -49,7 +49,7 @@ final class Dialer {
         this.insecure = insecure;
     }
 
-    /// @param host with its port if it has one
+    /// @param host the host, with its port if it has one
     /// @throws RegistryException with docker's message if nobody answers there
     RegistryEndpoint endpoint(String host) throws IOException, InterruptedException {
         URI https = url(host);

@@ -9,7 +9,7 @@ import java.util.Optional;
 public interface OwnRegistry {
     /// Announces a push.
     ///
-    /// @param host with its port
+    /// @param host the host, with its port
     /// @return the bearer token for this push; empty if `host` is another registry
     /// @throws IOException if this program may not push there, with what to do
     Optional<String> permit(String host, Push push) throws IOException;
@@ -19,7 +19,7 @@ public interface OwnRegistry {
     /// @throws IOException if `host` is this registry's address, but another program may answer there
     default void check(String host) throws IOException {}
 
-    /// @param path of the repository
+    /// @param path the path of the repository
     /// @param manifests digests of the manifests to store; the tag will mean one of them
     record Push(String path, String tag, List<String> manifests) {
         public Push {

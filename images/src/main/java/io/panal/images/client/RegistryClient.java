@@ -30,8 +30,8 @@ public final class RegistryClient implements AutoCloseable {
 
     /// @param insecure hosts, with their port if they have one, and address ranges such as `10.0.0.0/8`, which need
     /// no valid certificate and may use plain HTTP
-    /// @param mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http needs no
-    /// certificate
+    /// @param mirrors the mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http
+    ///     needs no certificate
     public RegistryClient(String agent, List<String> insecure, List<String> mirrors, Outside outside) {
         this.agent = agent;
         this.mirrors = hosts(mirrors);
@@ -107,7 +107,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /// Checks whether a registry exists and accepts the login, as `docker login` does.
     ///
-    /// @param host with its port if it has one
+    /// @param host the host, with its port if it has one
     public void ping(String host, RegistryCredentials credentials) throws IOException {
         RegistryEndpoint endpoint = transport.endpoint(host);
         try {

@@ -5,7 +5,7 @@ import java.util.Base64;
 
 /// How we authenticate to a registry.
 public sealed interface RegistryCredentials {
-    /// Without credentials.
+    /// Access without credentials.
     record Anonymous() implements RegistryCredentials {}
 
     /// A user's name and password.

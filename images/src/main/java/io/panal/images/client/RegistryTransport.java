@@ -47,7 +47,7 @@ final class RegistryTransport implements AutoCloseable {
 
     /// Sends a request with a small body or none.
     ///
-    /// @param registry on whose behalf; the request may go to another host
+    /// @param registry the registry on whose behalf it is sent; the request may go to another host
     HttpResponse<InputStream> send(HttpRequest.Builder request, RegistryEndpoint registry) throws IOException {
         HttpRequest first = request.timeout(SILENCE).build();
         HttpRequest now = first;

@@ -57,7 +57,7 @@ final class ApplicationRecipes {
         return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALLATION, steps, run);
     }
 
-    /// With Apache and PHP.
+    /// WordPress with Apache and PHP.
     static Recipe wordpress() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
         steps.addAll(List.of(

@@ -24,7 +24,7 @@ sealed interface PackageStep {
 
     /// Removes files and directories.
     ///
-    /// @param glob of their paths
+    /// @param glob the pattern of their paths
     record Remove(String glob) implements PackageStep {}
 
     /// Creates a directory.
@@ -47,7 +47,7 @@ sealed interface PackageStep {
 
     /// Writes an executable script from this program's resources.
     ///
-    /// @param name of the resource beside this class
+    /// @param name the name of the resource beside this class
     record Script(String at, String name) implements PackageStep {
         String text() throws IOException {
             try (InputStream text = Objects.requireNonNull(PackageStep.class.getResourceAsStream(name), name)) {

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /// How to build an image from packages.
 ///
-/// @param name of the image
+/// @param name the name of the image
 /// @param mainPackage the package that gives the image its version
 /// @param others further packages that the program needs; dependencies are added automatically
 /// @param leftOut dependencies that only the installation needs

@@ -61,7 +61,7 @@ public final class LayoutWriter {
     /// Writes configuration, manifest and index.
     ///
     /// @param config the fields of the OCI image configuration; `rootfs` is added
-    /// @param annotations of the manifest
+    /// @param annotations the annotations of the manifest
     public OciLayout finish(Layer layer, Map<String, Object> config, Map<String, String> annotations)
             throws IOException {
         Map<String, Object> whole = new LinkedHashMap<>(config);

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 /// A reference to content: its type, digest and size.
 ///
 /// @param size in bytes
-/// @param platform only in an index
+/// @param platform the platform, only in an index
 /// @param isForeign stored outside of registries (it has `urls`), so it is neither pulled nor pushed
 public record Descriptor(
         String mediaType,

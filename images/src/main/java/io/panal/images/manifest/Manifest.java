@@ -60,7 +60,7 @@ public sealed interface Manifest {
 
     /// Reads a manifest. Its own `mediaType` takes precedence over the header's.
     ///
-    /// @param contentType of the response or request that contained it; empty if there was none
+    /// @param contentType the content type of the response or request that contained it; empty if there was none
     /// @throws IOException if it is not a supported manifest
     static Manifest parse(byte[] bytes, String contentType) throws IOException {
         JsonNode json = json(bytes);

@@ -16,8 +16,8 @@ import java.util.Map;
 /// An image of another registry as a source of content. It is copied directly, without storing it in between.
 ///
 /// @param target the manifest or index of the tag
-/// @param manifests by digest
-/// @param blobs for this machine's platform, by digest
+/// @param manifests the manifests, by digest
+/// @param blobs the blobs for this machine's platform, by digest
 record RemoteContent(
         Repository repository, Descriptor target, Map<Digest, Manifest> manifests, Map<Digest, Descriptor> blobs)
         implements ContentSource {

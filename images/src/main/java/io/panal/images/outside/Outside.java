@@ -19,7 +19,7 @@ public final class Outside {
     private final Map<String, String> environment;
     private final Path certificates;
 
-    /// @param environment as in [System#getenv]
+    /// @param environment the variables, as in [System#getenv]
     /// @param certificates has a directory for each registry with certificates of its own
     public Outside(Map<String, String> environment, Path certificates) {
         this.environment = Map.copyOf(environment);

@@ -36,7 +36,7 @@ public final class TlsFailures {
     }
 
     /// @param host whose certificate was checked
-    /// @param directory of the registry in `certs.d`; empty for other servers
+    /// @param directory the directory of the registry in `certs.d`; empty for other servers
     /// @return empty if certificates are not the reason
     static Optional<String> explain(Throwable failure, String host, Optional<Path> directory) {
         List<Throwable> causes = causes(failure);

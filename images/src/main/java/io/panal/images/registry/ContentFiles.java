@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /// Content in the registry's own files.
 ///
-/// @param root with a directory for each algorithm
+/// @param root a directory with a directory for each algorithm
 public record ContentFiles(Path root) implements Content {
     @Override
     public Path file(Digest digest) {

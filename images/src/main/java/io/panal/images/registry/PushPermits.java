@@ -16,7 +16,7 @@ final class PushPermits {
     private static final Duration VALID = Duration.ofHours(1);
     private static final String SCHEME = "Bearer ";
 
-    /// By the value of the header `Authorization`.
+    /// The open permits, by the value of the header `Authorization`.
     private final Map<String, Permit> open = new ConcurrentHashMap<>();
 
     private record Permit(OwnRegistry.Push push, Instant end) {}

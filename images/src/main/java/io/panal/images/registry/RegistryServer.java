@@ -41,13 +41,13 @@ public final class RegistryServer implements AutoCloseable {
 
     /// Serves a directory, which is created if necessary. Use only one server for a directory.
     ///
-    /// @param address with port 0 for any free port
+    /// @param address the address with port 0 for any free port
     /// @throws IOException if the address is in use or the directory is not writable
     public static RegistryServer start(InetSocketAddress address, Path directory) throws IOException {
         return start(address, directory, Upstream.NONE);
     }
 
-    /// The same, as a mirror of `upstream`.
+    /// Starts a registry as a mirror of `upstream`.
     public static RegistryServer start(InetSocketAddress address, Path directory, Upstream upstream)
             throws IOException {
         Content content = new ContentFiles(directory.resolve("blobs"));
@@ -56,7 +56,7 @@ public final class RegistryServer implements AutoCloseable {
 
     /// Serves a registry that everybody may read, but that accepts only pushes with a [#permit].
     ///
-    /// @param directory for names and uploads
+    /// @param directory the directory for names and uploads
     public static RegistryServer restricted(
             InetSocketAddress address, Path directory, Content content, Upstream upstream) throws IOException {
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, true);

@@ -13,7 +13,7 @@ public interface Upstream {
     /// Called for each request of a tag, but only once at a time for each. It may take as long as it needs.
     ///
     /// @param registry host and port of the registry
-    /// @param path of the repository, such as `library/nginx`
+    /// @param path the path of the repository, such as `library/nginx`
     /// @param isHere whether the registry has any image for this tag
     void bring(String registry, String path, String tag, boolean isHere) throws IOException;
 }

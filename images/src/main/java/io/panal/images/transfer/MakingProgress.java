@@ -18,7 +18,7 @@ final class MakingProgress implements AutoCloseable {
     private String step = "";
     private boolean isClosed;
 
-    /// @param id of the lines; a terminal shows only the last line of each
+    /// @param id the id of the lines; a terminal shows only the last line of each
     MakingProgress(String id, Consumer<PullProgress> progress) {
         this.id = id;
         this.progress = progress;

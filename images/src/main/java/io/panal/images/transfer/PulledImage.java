@@ -8,5 +8,5 @@ import io.panal.images.reference.Reference;
 ///
 /// @param name the requested name with tag or digest
 /// @param target the name's target in the registry: the manifest, or the index from which it was chosen
-/// @param manifest for the downloaded platform; its configuration and layers are in the sink
+/// @param manifest the manifest for the downloaded platform; its configuration and layers are in the sink
 public record PulledImage(Reference name, Descriptor target, Manifest.Image manifest) {}

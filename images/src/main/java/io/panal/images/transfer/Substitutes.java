@@ -12,7 +12,7 @@ public interface Substitutes {
     /// No replacements.
     Substitutes NONE = (_, _) -> Optional.empty();
 
-    /// @param manifest of the image, in the content store
+    /// @param manifest the manifest of the image, in the content store
     /// @param origin describes the replacement to the user in one line
     record Substitute(ContentSource content, Descriptor manifest, String origin) {}
 

@@ -13,8 +13,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 ///
 /// The JDK's own check first reads 150 public authorities to decide whether a wildcard is too wide.
 ///
-/// @param names of domains, in lower case
-/// @param addresses in the JDK's format
+/// @param names the names of domains, in lower case
+/// @param addresses the addresses in the JDK's format
 record HostNames(List<String> names, List<InetAddress> addresses) {
     private static final int DOMAIN = 2;
     private static final int ADDRESS = 7;

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 
 /// A small file that is replaced as a whole and survives a power failure.
 ///
-/// @param path of the file; a missing directory is created
+/// @param path the path of the file; a missing directory is created
 public record DurableFile(Path path) {
     private static final int MAGIC = 0x504e4c31;
     private static final int HEADER_BYTES = 12;

@@ -46,7 +46,8 @@ public final class Conntrack {
     /// A conntrack entry as its client sees it, before address translation.
     ///
     /// @param destination the address that the client sends to, such as a virtual address with a published port
-    /// @param server from which replies come; it differs from the destination if a rule has changed that
+    /// @param server the address from which replies come; it differs from the destination if a rule has changed
+    ///     that
     /// @param isSourceChanged whether a rule has changed the client's address
     /// @param protocol number in the IP header
     /// @param isOpen whether the TCP connection may still transfer data; false for other protocols

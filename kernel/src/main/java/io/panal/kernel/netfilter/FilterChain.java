@@ -59,7 +59,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         OTHER
     }
 
-    /// @param handle of nf_tables; with `iptables-legacy`, the rule's number in its chain
+    /// @param handle the handle of nf_tables; with `iptables-legacy`, the rule's number in its chain
     /// @param target the chain that it jumps to; otherwise empty
     /// @param text contains the rule's comment, and the names of its interfaces and chains
     public record Rule(long handle, Reach reach, Verdict verdict, String target, String text) {
@@ -132,7 +132,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
 
     /// Where the default begins: from this index on, rules only log and drop what no other rule has decided.
     ///
-    /// @param rules of the last chain of the [#way], or some of them
+    /// @param rules the rules of the last chain of the [#way], or some of them
     public int beginOfDefault(List<Rule> rules) {
         int begin = firstDrop(rules).orElse(rules.size());
         while (begin > 0 && isOfDefault(rules.get(begin - 1), Reach.ALL)) {

@@ -144,7 +144,7 @@ public final class LegacyIptables {
         return BROAD.matcher(match).matches() ? FilterChain.Reach.BROAD : FilterChain.Reach.SOME;
     }
 
-    /// @param target of iptables, unless it is a chain
+    /// @param target the target of iptables, unless it is a chain
     static FilterChain.Verdict verdictOf(String target) {
         return switch (target) {
             case "", "LOG", "NFLOG" -> FilterChain.Verdict.NONE;

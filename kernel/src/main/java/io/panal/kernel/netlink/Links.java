@@ -233,7 +233,7 @@ public final class Links {
     /// Creates an IPsec (xfrm) interface, which drops packets that no IPsec policy matches. It uses the IPsec state
     /// of the namespace in which it was created, also after [#move].
     ///
-    /// @param interfaceId of the associations and policies of [Xfrm] that it uses
+    /// @param interfaceId the interface id of the associations and policies of [Xfrm] that it uses
     public static NetlinkMessage ipsec(String name, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("create IPsec interface " + name, NEW, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
@@ -293,7 +293,7 @@ public final class Links {
     ///
     /// @param kind  `macvlan` (own MAC) or `ipvlan` (the parent's MAC)
     /// @param mode  the kind's mode, as numbered in `linux/if_link.h`
-    /// @param flags of ipvlan: 1 for private, 2 for VEPA
+    /// @param flags the flags of ipvlan: 1 for private, 2 for VEPA
     public record ChildType(String kind, int mode, int flags) {
         public static final String MACVLAN = "macvlan";
         public static final String IPVLAN = "ipvlan";

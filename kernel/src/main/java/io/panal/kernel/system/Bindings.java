@@ -37,7 +37,7 @@ public final class Bindings {
     /// One call of a bound function.
     @FunctionalInterface
     public interface Call {
-        /// @param arena for the arguments; it closes after the call
+        /// @param arena the memory for the arguments; it closes after the call
         /// @param state the function's first argument
         long run(Arena arena, MemorySegment state) throws Throwable;
     }
@@ -63,7 +63,7 @@ public final class Bindings {
         }
     }
 
-    /// @param result of [#attempt]
+    /// @param result the result of [#attempt]
     static int checked(String asked, int result) throws KernelException {
         if (result < 0) {
             throw new KernelException(asked, -result);

@@ -17,8 +17,8 @@ public final class CgroupMeter {
     private final byte[] text = new byte[8192];
     private int length;
 
-    /// @param cpuNanos on all cores, since the group was made
-    /// @param memoryBytes without cached files that the kernel drops first, as `docker stats` counts
+    /// @param cpuNanos the processor time on all cores, since the group was made
+    /// @param memoryBytes the memory without cached files that the kernel drops first, as `docker stats` counts
     public record Reading(long cpuNanos, long memoryBytes) {}
 
     public CgroupMeter() {

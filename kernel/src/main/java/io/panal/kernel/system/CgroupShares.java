@@ -92,7 +92,7 @@ public final class CgroupShares {
         return files.number(file(group, isUnified ? "memory.events" : "memory.oom_control"), "oom_kill ");
     }
 
-    /// The same for the whole kernel: while it stays the same, no group needs a look.
+    /// The number of such kills in the whole kernel: while it stays the same, no group needs a look.
     public long killedOnHost() throws IOException {
         return files.number(proc + "/vmstat", "oom_kill ");
     }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /// The space and the inodes of a file system; Java knows only the space. Source: statvfs(3), on 64 bits.
 ///
-/// @param freeBytes for users other than root, as `df` shows it
+/// @param freeBytes the free space for users other than root, as `df` shows it
 /// @param inodes 0 if the file system has no fixed number
 public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes, boolean isReadOnly) {
     private static final MethodHandle STATVFS =

@@ -43,7 +43,7 @@ public final class FileCapabilities {
     /// Sets the attribute. A change of the file's owner removes it, so set the owner first.
     ///
     /// @param path the file's name in bytes; a symbolic link is not followed
-    /// @param capabilities as [#read] returns them
+    /// @param capabilities the capabilities as [#read] returns them
     public static void write(byte[] path, byte[] capabilities) throws KernelException {
         Bindings.call("lsetxattr " + NAME, (arena, state) -> (int) WRITE.invokeExact(
                 state,

@@ -84,10 +84,10 @@ public final class FileHandle implements Closeable {
 
     /// Which file it is, and which version of it, when the handle was taken.
     ///
-    /// @param device of its file system; each subvolume of btrfs has its own
+    /// @param device the device of its file system; each subvolume of btrfs has its own
     /// @param links how many names it has
     /// @param modifiedNanos since 1970; wraps around after the year 2262
-    /// @param changedNanos the same for its ctime, which no program can set
+    /// @param changedNanos its ctime in the same unit, which no program can set
     public record Inode(
             long device, long number, int links, long allocatedBytes, long modifiedNanos, long changedNanos) {}
 

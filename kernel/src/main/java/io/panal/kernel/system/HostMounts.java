@@ -56,7 +56,7 @@ public final class HostMounts {
     /// Mounts a file system by mount(2), without the helper programs of mount(8). The options do not appear in any
     /// process list.
     ///
-    /// @param options of mount(8); the file system gets those that it defines itself
+    /// @param options the options of mount(8); the file system gets those that it defines itself
     public static void mount(String type, String source, Path target, List<String> options) throws IOException {
         long bits = 0;
         List<String> own = new ArrayList<>();

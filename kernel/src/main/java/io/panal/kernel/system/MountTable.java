@@ -16,7 +16,7 @@ public record MountTable(List<Mount> mounts) {
         mounts = List.copyOf(mounts);
     }
 
-    /// @param type of the file system, such as `ext4` or `fuse.rclone`
+    /// @param type the type of the file system, such as `ext4` or `fuse.rclone`
     /// @param isShared whether new mounts there also appear elsewhere
     /// @param isFed whether new mounts elsewhere also appear there
     public record Mount(Path place, String type, boolean isShared, boolean isFed) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Threads and processes inherit the priority of the thread that starts them.
 public final class Priority {
     private static final int RAISED_NICE = -10;
-    /// As in the units of Docker and of Panal's package.
+    /// The OOM score adjustment, as in the units of Docker and of Panal's package.
     private static final int PROTECTED = -500;
 
     private static final Path OOM_SCORE = Path.of("/proc/self/oom_score_adj");
@@ -51,7 +51,7 @@ public final class Priority {
         }
     }
 
-    /// Of this process, from -1000 to 1000; its children inherit it.
+    /// The adjustment of this process, from -1000 to 1000; its children inherit it.
     public static int oomScoreAdjustment() throws IOException {
         return Integer.parseInt(Files.readString(OOM_SCORE).strip());
     }

@@ -18,7 +18,7 @@ public final class PrivateRoot {
     /// A mount that only the work sees.
     ///
     /// @param type   file system type, or `bind` for a bind mount of the host's files
-    /// @param target as the work sees it
+    /// @param target the path as the work sees it
     /// @param data   options of the file system
     public record Mount(String type, String source, String target, boolean readOnly, String data) {}
 

@@ -190,8 +190,8 @@ public final class Sockets {
 
     /// Sends a packet without blocking.
     ///
-    /// @param target of [#ipv4Target] or [#ipv6Target]; its address is overwritten
-    /// @param state of [Bindings#state]
+    /// @param target the result of [#ipv4Target] or [#ipv6Target]; its address is overwritten
+    /// @param state the result of [Bindings#state]
     /// @return false if the kernel refused the packet
     static boolean sendTo(
             int descriptor, MemorySegment content, MemorySegment target, byte[] address, MemorySegment state) {
@@ -223,7 +223,7 @@ public final class Sockets {
 
     /// As the other [#receiveNow], without allocating memory in each call.
     ///
-    /// @param state of [Bindings#state]
+    /// @param state the result of [Bindings#state]
     public static int receiveNow(int descriptor, MemorySegment into, MemorySegment state) throws KernelException {
         long result;
         try {

@@ -29,7 +29,7 @@ public final class SystemdSockets {
     public record InheritedSocket(int descriptor, boolean isUnix) {}
     /// The sockets that the environment describes; none if they belong to another process.
     ///
-    /// @param environment of this process, as of [System#getenv]
+    /// @param environment the environment of this process, as of [System#getenv]
     public static List<InheritedSocket> of(Map<String, String> environment) throws IOException {
         List<InheritedSocket> sockets = new ArrayList<>();
         String own = Long.toString(ProcessHandle.current().pid());

@@ -110,7 +110,7 @@ public final class UdpSocket implements Closeable {
     /// Queues a datagram for the next [#flush]. A full queue is sent at once.
     ///
     /// @param content its first `length` bytes are sent
-    /// @param length at most [#LARGEST]
+    /// @param length the number of bytes, at most [#LARGEST]
     public void send(byte[] content, int length, byte[] address, int port) {
         write(departing.names(), (long) waiting * NAME_BYTES, address, port);
         MemorySegment.copy(content, 0, departing.contents(), JAVA_BYTE, (long) waiting * LARGEST, length);

@@ -13,7 +13,7 @@ public final class Deadline {
         this.nanos = nanos;
     }
 
-    /// @param wait from now; 0 or a negative duration is over at once
+    /// @param wait the time from now; 0 or a negative duration is over at once
     public static Deadline after(Duration wait) {
         return new Deadline(System.nanoTime() + (wait.compareTo(FARTHEST) < 0 ? wait : FARTHEST).toNanos());
     }

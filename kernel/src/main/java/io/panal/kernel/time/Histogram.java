@@ -34,7 +34,7 @@ public final class Histogram {
     }
 
     /// @param bound upper limit in seconds; infinite for the last bucket
-    /// @param count of all durations up to the bound
+    /// @param count the number of all durations up to the bound
     public record Bucket(double bound, long count) {}
 
     public List<Bucket> buckets() {

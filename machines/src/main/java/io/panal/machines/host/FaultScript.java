@@ -13,7 +13,7 @@ public final class FaultScript {
     private final MachineSite site;
     private final Machine machine;
 
-    /// @param machine a running one
+    /// @param machine a running machine
     public FaultScript(MachineSite site, Machine machine) {
         this.site = site;
         this.machine = machine;

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /// The capabilities of this process. A machine's root cannot have more.
 final class OwnCapabilities {
-    /// In the order of the kernel's numbers (include/uapi/linux/capability.h).
+    /// The capabilities' names, in the order of the kernel's numbers (include/uapi/linux/capability.h).
     private static final List<String> NAMES = List.of(
             "CHOWN",
             "DAC_OVERRIDE",

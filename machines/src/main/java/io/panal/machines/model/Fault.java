@@ -17,7 +17,7 @@ public sealed interface Fault {
         }
     }
 
-    /// @param percent of packets that are lost in each direction
+    /// @param percent the share of packets that are lost in each direction
     record Lossy(int percent) implements Fault {
         public Lossy {
             if (percent < 1 || percent > 100) {

@@ -6,7 +6,7 @@ import java.math.BigDecimal;
 /// What a machine may use of its host; zero is no limit.
 ///
 /// @param nanoCpus    billionths of a core
-/// @param memoryBytes for all processes of the machine together, including containers
+/// @param memoryBytes the memory for all processes of the machine together, including containers
 /// @param diskBytes   size of the machine's own disk; with zero it shares the host's file system
 public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     private static final long MEGABYTE = 1024L * 1024;

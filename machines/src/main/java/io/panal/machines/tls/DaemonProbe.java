@@ -30,7 +30,7 @@ public final class DaemonProbe {
 
     /// The body of `GET path`.
     ///
-    /// @param timeout for connecting, and for each read
+    /// @param timeout the time limit for connecting, and for each read
     /// @throws IOException if nobody answers, the certificates do not match, or the status is not 200
     public String ask(InetSocketAddress engine, String path, Duration timeout) throws IOException {
         try (var plain = new Socket()) {

@@ -70,7 +70,7 @@ final class BridgeDevice {
 
     /// Creates or repairs the bridge.
     ///
-    /// @param addresses the bridge's own; the first determines its MAC
+    /// @param addresses the bridge's own addresses; the first determines its MAC
     /// @param mtu in bytes; 0 for the kernel's default
     void match(List<Cidr> addresses, int mtu, Deviations findings) throws IOException {
         if (findings.mendsUnless(

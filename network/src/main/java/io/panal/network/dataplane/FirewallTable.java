@@ -229,7 +229,7 @@ final class FirewallTable {
         }
     }
 
-    /// @param offset of the address in the IP header
+    /// @param offset the offset of the address in the IP header
     private static Expression[] isNode(boolean isIpv6, int offset) {
         return all(
                 isFamily(isIpv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),

@@ -239,7 +239,7 @@ final class HostRules {
         return inSubnet(subnet.isIpv6() ? SOURCE6 : SOURCE4, subnet);
     }
 
-    /// @param offset of the address in the IP header
+    /// @param offset the offset of the address in the IP header
     private static Expression[] inSubnet(int offset, Cidr subnet) {
         return all(
                 isFamily(subnet.isIpv6() ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),

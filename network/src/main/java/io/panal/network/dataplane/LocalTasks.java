@@ -171,7 +171,7 @@ final class LocalTasks implements Closeable {
     /// Makes the tasks' namespaces match. If a service table differs, the next [#matchServices] writes it
     /// as a whole.
     ///
-    /// @param outboundRoutes of a task
+    /// @param outboundRoutes gives a task's outbound routes
     void matchNamespaces(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
             List<String> found,

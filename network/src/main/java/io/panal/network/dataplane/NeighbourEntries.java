@@ -36,7 +36,7 @@ record NeighbourEntries(Netlink netlink, String where) {
 
     /// Applies changes, and reports them as one difference.
     ///
-    /// @param changes by a description of what was found
+    /// @param changes the changes, by a description of what was found
     void change(String what, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
         String asWanted =

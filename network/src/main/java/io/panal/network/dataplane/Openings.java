@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// What a host's firewall must let pass for Panal.
 ///
 /// @param devices the interfaces whose packets are forwarded
-/// @param direct those of them whose containers the outside may reach at their own addresses
+/// @param direct the devices whose containers the outside may reach at their own addresses
 /// @param ofDocker the bridges of Docker's containers
 /// @param nodes the addresses of the swarm's nodes
 /// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP and ICMP

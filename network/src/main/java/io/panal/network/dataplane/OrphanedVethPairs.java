@@ -36,7 +36,7 @@ final class OrphanedVethPairs {
 
     /// Removes all orphaned pairs at once.
     ///
-    /// @param plans of the tasks whose pairs remain
+    /// @param plans the plans of the tasks whose pairs remain
     void clear(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
         sweep(overlays, bridges, plans, Duration.ZERO);
     }

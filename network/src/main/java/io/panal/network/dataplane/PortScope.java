@@ -62,7 +62,7 @@ enum PortScope {
         return protocol.word() + "4" + suffix;
     }
 
-    /// The same for IPv6.
+    /// The map from a port and a slot to a task's IPv6 address and port.
     String slots6(Protocol protocol) {
         return protocol.word() + "6" + suffix;
     }

@@ -67,7 +67,7 @@ final class TaskAttachments {
     }
 
     /// @param netfilter a socket for the host's conntrack entries
-    /// @param lock of the data plane
+    /// @param lock the lock of the data plane
     TaskAttachments(
             Dataplane.Place place,
             Devices devices,

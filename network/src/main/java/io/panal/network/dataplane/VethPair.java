@@ -12,12 +12,12 @@ import java.net.InetAddress;
 /// @param owner `task ID` or `node`
 /// @param port name of the bridge's end, at most 15 bytes
 /// @param taskEnd the end in the namespace
-/// @param address of that end
+/// @param address the address of that end
 record VethPair(
         String owner, String port, Links.NamespaceLink taskEnd, InetAddress address, NetworkNamespace namespace) {
     /// The pair of a task's endpoint.
     ///
-    /// @param endpoint on an overlay or on a bridge of this host
+    /// @param endpoint an endpoint on an overlay or on a bridge of this host
     static VethPair of(TaskPlan plan, TaskEndpoint endpoint, Dataplane.Place place) {
         return new VethPair(
                 plan.owner(),

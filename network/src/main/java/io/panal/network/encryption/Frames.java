@@ -23,7 +23,7 @@ final class Frames {
 
     private Frames() {}
 
-    /// @param generation of the network's key
+    /// @param generation the generation of the network's key
     /// @param sender run id of the sending node
     record Header(int vni, int generation, long sender, long number) {
         /// Reads a header; empty if the packet is not an encrypted frame.
@@ -77,7 +77,7 @@ final class Frames {
             this.key = new Key(key);
         }
 
-        /// @param length of the packet
+        /// @param length the length of the packet
         /// @return the frame's length; -1 if the number was used before, or if the tag is wrong
         int decrypt(Header header, byte[] packet, int length, byte[] frame) {
             if (!window.admits(header.number())) {

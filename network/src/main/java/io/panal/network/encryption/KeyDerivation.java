@@ -20,7 +20,7 @@ final class KeyDerivation {
         return derive(secret, starts(sender, receiver), text("panal frames " + network), KEY_BYTES);
     }
 
-    /// The same for the kernels: a key for IPsec, and four bytes for the receiver's SPI.
+    /// The key material for the kernels: a key for IPsec, and four bytes for the receiver's SPI.
     static byte[] associations(byte[] secret, String network, long sender, long receiver) {
         return derive(secret, starts(sender, receiver), text("panal associations " + network), ASSOCIATION_BYTES);
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /// The keys of one network, as the managers distribute them.
 ///
 /// @param present generation of the key for encryption; the others only decrypt
-/// @param secrets by generation
+/// @param secrets the secrets, by generation
 public record OverlayKeys(int present, SortedMap<Integer, byte[]> secrets) {
     public OverlayKeys {
         secrets = new TreeMap<>(secrets);

@@ -30,12 +30,12 @@ final class Peer {
 
     /// What all peers in one network share.
     ///
-    /// @param runId of this node's daemon in this network: 64 random bits
+    /// @param runId the run id of this node's daemon in this network: 64 random bits
     record Context(String network, int vni, long runId) {}
 
     private record Encryption(int generation, Frames.Encryptor encryptor) {}
 
-    /// @param now of [System#nanoTime]
+    /// @param now a reading of [System#nanoTime]
     Peer(byte[] address, Context context, long now) {
         this.address = address.clone();
         this.context = context;

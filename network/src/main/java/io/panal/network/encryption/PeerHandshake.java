@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// random challenge. So nobody who has recorded earlier packets can make a node accept an old run id, or old frames
 /// after a restart.
 ///
-/// @param runId of the sender, in this network
+/// @param runId the run id of the sender, in this network
 /// @param challenge the receiver returns it in its response; 0 asks for no response
 /// @param response the receiver's challenge; 0 if this is no response
 /// @param decrypts run id of the receiver whose packets the sender's kernel decrypts; 0 for none

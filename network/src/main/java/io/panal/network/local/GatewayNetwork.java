@@ -28,7 +28,7 @@ final class GatewayNetwork {
     private final DurableFile file;
     private final Optional<Dataplane> dataplane;
 
-    /// @param directory for the file with the chosen address
+    /// @param directory the directory for the file with the chosen address
     GatewayNetwork(Path directory, Optional<Dataplane> dataplane) {
         this.file = new DurableFile(directory.resolve(NAME));
         this.dataplane = dataplane;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 ///
 /// @param id 64 hexadecimal digits
 /// @param device name of the bridge, or of the parent interface; empty for a configuration network
-/// @param options as the user gave them
+/// @param options the options, as the user gave them
 /// @param subnets IPv4 before IPv6
 /// @param addressOptions see [NetworkRequest#addressOptions]
 /// @param unusedSubnets see [NetworkRequest#unusedSubnets]

@@ -258,7 +258,7 @@ public final class LocalNetworks {
 
     /// Attaches a task to such a network, which is created with its first task.
     ///
-    /// @param names of the task for others on this host
+    /// @param names the names of the task for others on this host
     /// @throws InvalidNetworkException if this host lacks the configuration network
     public TaskNetwork.Attachment join(String taskId, SwarmNetwork wanted, List<String> names) throws IOException {
         lock.lock();

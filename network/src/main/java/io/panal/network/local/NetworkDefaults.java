@@ -7,11 +7,11 @@ import java.util.TreeMap;
 
 /// The daemon's settings for networks of this host.
 ///
-/// @param pools for subnets that no user has chosen
+/// @param pools the address pools for subnets that no user has chosen
 /// @param single the default network
-/// @param options of the bridge driver, for all other bridges
+/// @param options the options of the bridge driver, for all other bridges
 public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<String, String> options) {
-    /// Without settings.
+    /// The defaults without settings.
     public static final NetworkDefaults DEFAULT =
             new NetworkDefaults(AddressPools.DEFAULT, single(Traffic.DOCKER, false, List.of()), Map.of());
 

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 
 /// A user's request for a network of this host.
 ///
-/// @param options of the driver, such as `com.docker.network.bridge.name`
+/// @param options the options of the driver, such as `com.docker.network.bridge.name`
 /// @param subnets empty to let this host choose
-/// @param addressOptions of the IPAM driver; stored, but without effect; empty if the client sent none
+/// @param addressOptions the options of the IPAM driver; stored, but without effect; empty if the client sent none
 public record NetworkRequest(
         String name,
         Map<String, String> options,

@@ -20,7 +20,7 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     private static final Map<String, Integer> IPVLAN_MODES = Map.of("", 0, "l2", 0, "l3", 1, "l3s", 2);
     private static final Map<String, Integer> IPVLAN_FLAGS = Map.of("", 0, "bridge", 0, "private", 1, "vepa", 2);
 
-    /// @param id of the network
+    /// @param id the id of the network
     /// @throws InvalidNetworkException in dockerd's words
     static ParentOptions of(String driver, Map<String, String> options, String id) throws InvalidNetworkException {
         Parent parent = parent(driver, options.getOrDefault(PARENT, ""), id);

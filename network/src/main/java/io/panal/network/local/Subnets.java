@@ -14,14 +14,14 @@ import java.util.Set;
 ///
 /// @param networks subnets of other networks on this host, which may not overlap
 /// @param host addresses and route destinations of this host. Chosen subnets avoid them, but a user's may overlap
-/// @param pools for chosen subnets
+/// @param pools the address pools for chosen subnets
 record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
     Subnets {
         networks = List.copyOf(networks);
         host = List.copyOf(host);
     }
 
-    /// @param id of the network; without a chosen IPv6 subnet, a private one is derived from it
+    /// @param id the id of the network; without a chosen IPv6 subnet, a private one is derived from it
     List<LocalNetwork.Subnet> choose(NetworkRequest request, String id) throws InvalidNetworkException {
         List<NetworkRequest.Subnet> ipv4 = new ArrayList<>();
         List<NetworkRequest.Subnet> ipv6 = new ArrayList<>();

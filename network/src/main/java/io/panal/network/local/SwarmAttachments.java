@@ -69,7 +69,7 @@ public final class SwarmAttachments {
 
     /// A container's addresses in a network of the swarm.
     ///
-    /// @param addresses with prefix lengths, IPv4 first
+    /// @param addresses the addresses with prefix lengths, IPv4 first
     /// @param onLinkSubnets other subnets of the network
     public record Lease(
             String networkId, String network, boolean internal, List<String> addresses, List<String> onLinkSubnets) {
@@ -199,7 +199,7 @@ public final class SwarmAttachments {
     ///
     /// @param owner id of the container's network, see [TaskNetwork#standaloneId]
     /// @param network name or id
-    /// @param names of the container in the network, its own first
+    /// @param names the names of the container in the network, its own first
     /// @param hasIpv6 false if IPv6 is switched off on the interface
     /// @throws InvalidNetworkException with the reason for the user
     public Lease lease(String owner, String network, RequestedAddresses requested, List<String> names, boolean hasIpv6)

@@ -33,8 +33,8 @@ public final class NameTable {
     private final Set<String> networks = new HashSet<>();
 
     /// @param services names of an overlay's services
-    /// @param addresses by name, of endpoints on this node
-    /// @param names by address, of endpoints on this node
+    /// @param addresses the addresses by name, of endpoints on this node
+    /// @param names the names, by address, of endpoints on this node
     private record Zone(
             String name,
             ServiceNames services,
@@ -167,7 +167,7 @@ public final class NameTable {
 
     /// The addresses of a name for a task on these networks, in random order.
     ///
-    /// @param name in lower case; `name.network` chooses one network
+    /// @param name the name in lower case; `name.network` chooses one network
     /// @return empty if none of the networks has the name
     public Optional<List<InetAddress>> addresses(String name, List<String> networkIds) {
         for (String networkId : networkIds) {
@@ -191,7 +191,7 @@ public final class NameTable {
 
     /// Whether a network is known, and no ready task in it has this name of a service.
     ///
-    /// @param name in lower case
+    /// @param name the name in lower case
     boolean lacksReadyTask(String name, String networkId) {
         return zone(networkId)
                 .filter(zone -> zone.find("tasks." + name).isEmpty())

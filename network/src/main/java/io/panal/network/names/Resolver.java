@@ -75,7 +75,7 @@ public final class Resolver implements Closeable {
 
     /// A task that sends queries.
     ///
-    /// @param networkIds in the order in which names are searched
+    /// @param networkIds the networks' ids, in the order in which names are searched
     /// @param servers the task's own servers for other names; empty for the host's
     /// @param links names that only this task knows
     /// @param own names that may lead this task to itself, with its addresses

@@ -50,7 +50,7 @@ record ServiceNames(
         return new ServiceNames(next, nextAnswers, nextNames);
     }
 
-    /// @param name in lower case
+    /// @param name the name in lower case
     Stream<InetAddress> addresses(String name) {
         return answers.getOrDefault(name, List.of()).stream().flatMap(answer -> answer.addresses().stream());
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param device name of the bridge, at most 15 bytes
 /// @param gateways the bridge's own addresses with their subnets' prefixes, IPv4 first
-/// @param mtu of the bridge and its veth pairs, in bytes; 0 for the kernel's default
+/// @param mtu the MTU of the bridge and its veth pairs, in bytes; 0 for the kernel's default
 public record BridgeNetwork(String id, String name, String device, List<Cidr> gateways, int mtu, Traffic traffic)
         implements HostNetwork {
     public BridgeNetwork {
@@ -50,7 +50,8 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
 
     /// How the host connects one family of addresses to the outside.
     ///
-    /// @param source of translated packets; empty for the address of the interface by which they leave
+    /// @param source the source address of translated packets; empty for the address of the interface by which
+    ///     they leave
     public record Gateway(Mode mode, Optional<InetAddress> source) {
         public static final Gateway DEFAULT = new Gateway(Mode.NAT, Optional.empty());
     }

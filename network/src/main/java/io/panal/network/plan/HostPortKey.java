@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// A published port of this node.
 ///
 /// @param port 1 to 65,535
-/// @param address of this node; empty for all addresses
+/// @param address an address of this node; empty for all addresses
 public record HostPortKey(Protocol protocol, int port, String address) implements Comparable<HostPortKey> {
     private static final Comparator<HostPortKey> ORDER = Comparator.comparing(HostPortKey::protocol)
             .thenComparingInt(HostPortKey::port)

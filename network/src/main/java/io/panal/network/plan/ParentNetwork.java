@@ -8,7 +8,7 @@ import java.util.List;
 /// are direct neighbours of other machines there.
 ///
 /// @param childType type and mode of the containers' interfaces
-/// @param nextHops at most one of each family; none in an internal network
+/// @param nextHops the next hops, at most one of each family; none in an internal network
 /// @param onLinkSubnets subnets that containers reach without a next hop: all addresses in ipvlan's l3 modes, where
 ///   the host routes
 public record ParentNetwork(

@@ -12,7 +12,7 @@ import org.pcollections.PMap;
 ///
 /// @param version a different number for each object
 /// @param previous the version that `changed` refers to
-/// @param tasks by virtual address
+/// @param tasks the tasks' addresses, by virtual address
 /// @param changed the addresses whose tasks may differ from the previous version
 public record ServiceBackends(
         long version, long previous, PMap<InetAddress, List<InetAddress>> tasks, Set<InetAddress> changed) {

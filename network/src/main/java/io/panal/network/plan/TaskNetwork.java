@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /// The network that one task needs.
 ///
-/// @param hostname for its hosts file
+/// @param hostname the host name for its hosts file
 /// @param attachments overlays and networks of this host, which must exist on this node before
 /// @param hostPorts ports of this node that lead only to this task
 /// @param gateway whether it has access to the outside; false if all its networks are internal
@@ -77,7 +77,7 @@ public record TaskNetwork(
     /// @param aliases names in the network; on a network of this host, a reverse query returns the first
     /// @param moreAddresses additional addresses, such as IPv6
     /// @param onLinkSubnets other subnets of the network, which the task reaches without a next hop
-    /// @param mac on a network of this host; empty to derive it from the address
+    /// @param mac the MAC address on a network of this host; empty to derive it from the address
     /// @param priority the network with the highest one gets the default route
     /// @param device name of the interface; empty for the first free one
     public record Attachment(
@@ -126,7 +126,7 @@ public record TaskNetwork(
 
     /// @param protocol `tcp` or `udp`
     /// @param publishedPort [#ROUTED] if this node needs no port for it
-    /// @param address of this node; empty for all addresses
+    /// @param address an address of this node; empty for all addresses
     public record HostPort(String protocol, int publishedPort, int targetPort, String address) {
         /// For a port that is open only at the task's own addresses ([BridgeNetwork.Mode#ROUTED]).
         public static final int ROUTED = -1;
@@ -144,9 +144,9 @@ public record TaskNetwork(
 
     /// How the task resolves names.
     ///
-    /// @param servers for names outside the cluster; empty for the host's
+    /// @param servers the name servers for names outside the cluster; empty for the host's
     /// @param search domains; empty for the host's
-    /// @param options of `resolv.conf`, such as `timeout:2`
+    /// @param options the options of `resolv.conf`, such as `timeout:2`
     /// @param extraHosts lines for the hosts file, such as `10.0.0.7 database`
     /// @param links names that only this task knows
     /// @param own names of its service that may lead this task to itself

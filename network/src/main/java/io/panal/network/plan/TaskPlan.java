@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /// A task's network as this node implements it: the wanted network, with the names and addresses that this node has
 /// chosen. [TaskPlanFile] stores it for the next daemon.
 ///
-/// @param endpoints in the order of the task's interfaces; the ingress network is first, or last if it is
-///     [only for routes][TaskEndpoint#isForRoutes]
+/// @param endpoints the endpoints, in the order of the task's interfaces; the ingress network is first, or last if
+///     it is [only for routes][TaskEndpoint#isForRoutes]
 /// @param gatewayAddress the task's address on the gateway bridge, if it is connected to it
 public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<Cidr> gatewayAddress) {
     /// Begins the names of tasks' bridge ports in overlays.

@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 ///
 /// The directory is emptied by a reboot, which also ends the namespaces.
 ///
-/// @param path of the file, whose name is the task's id
+/// @param path the path of the file, whose name is the task's id
 public record TaskPlanFile(Path path) {
     public void write(TaskPlan plan) throws IOException {
         Path complete = path.resolveSibling(path.getFileName() + ".new");

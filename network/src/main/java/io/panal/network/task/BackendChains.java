@@ -65,7 +65,7 @@ public final class BackendChains {
     /// last one.
     ///
     /// @param before the previous order
-    /// @param seed for the random order of added backends
+    /// @param seed the seed for the random order of added backends
     static Order next(List<InetAddress> before, Difference difference, long seed) {
         List<InetAddress> shuffled = new ArrayList<>(difference.added());
         Collections.shuffle(shuffled, new Random(seed));

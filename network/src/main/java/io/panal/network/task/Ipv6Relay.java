@@ -45,7 +45,7 @@ final class Ipv6Relay implements Closeable {
 
     /// Opens the relay in a task's namespace. Its thread starts outside, because a new carrier would stay inside.
     ///
-    /// @param alias the task's own; connections to other addresses are rejected, whatever neighbours send
+    /// @param alias the task's own alias; connections to other addresses are rejected, whatever neighbours send
     static Ipv6Relay open(NetworkNamespace here, InetAddress alias) throws IOException {
         ServerSocketChannel listening = here.enter(ServerSocketChannel::open);
         try {
@@ -94,7 +94,7 @@ final class Ipv6Relay implements Closeable {
     void add(Netlink netfilter) throws IOException {
         add(netfilter, relay.port());
     }
-    /// @param relayPort of this relay's socket
+    /// @param relayPort the port of this relay's socket
     static void add(Netlink netfilter, int relayPort) throws IOException {
         Expression[] toAlias = all(
                 isProtocol(Protocol.TCP),

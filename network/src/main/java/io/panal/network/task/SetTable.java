@@ -20,7 +20,7 @@ public final class SetTable {
     private final TableWatch watch;
     private Optional<Set<Member>> written = Optional.empty();
 
-    /// @param key in hexadecimal digits
+    /// @param key the key in hexadecimal digits
     public record Member(String set, String key) {
         public static Member of(String set, byte[]... parts) {
             return new Member(set, HexFormat.of().formatHex(Nftables.joined(parts)));

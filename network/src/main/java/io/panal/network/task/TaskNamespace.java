@@ -62,9 +62,9 @@ public final class TaskNamespace implements Closeable {
 
     /// The default routes of a task.
     ///
-    /// @param nextHops at most one of each family
+    /// @param nextHops the next hops, at most one of each family
     /// @param isMarked whether they lead over the ingress network, where [ConnectionMarks] mark replies
-    /// @param replyRouting for marked replies
+    /// @param replyRouting the routing for marked replies
     public record OutboundRoutes(
             List<TaskPlan.NextHop> nextHops, boolean isMarked, ReplyRouting replyRouting, Optional<Ipv6Alias> alias) {}
     /// The [alias][Ipv6Aliases] of the address that published ports lead to.

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.StringNode;
 
 /// The daemon's configuration: its flags and its file in one object.
 ///
-/// @param values by the names of [Keys], each in its key's form
+/// @param values the values by the names of [Keys], each in its key's form
 public record Configuration(ObjectNode values) {
     /// The default path of the file.
     public static final Path FILE = Path.of("/etc/panal/daemon.json");

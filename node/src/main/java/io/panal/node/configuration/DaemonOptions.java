@@ -62,7 +62,7 @@ public record DaemonOptions(
     public record Directories(Path data, Path run, Optional<Path> pidFile, String controlGroup) {}
 
     /// @param hosts addresses of the API: `unix:///run/panal/docker.sock`, `tcp://0.0.0.0:2376`, `fd://`
-    /// @param tls for the TCP sockets; without it they are unencrypted, as with dockerd
+    /// @param tls the TLS settings for the TCP sockets; without it they are unencrypted, as with dockerd
     /// @param group name of the group that may use the unix socket
     /// @param metrics an extra address for metrics; the API's own sockets always serve them
     public record Sockets(
@@ -80,8 +80,8 @@ public record DaemonOptions(
     /// @param insecure registries that need no valid certificate: hosts and address ranges
     /// @param mirrors URLs of mirrors of Docker Hub
     /// @param makesImages whether to build well-known images from Debian's packages if no registry answers
-    /// @param proxies by the names of their variables, such as `HTTP_PROXY`
-    /// @param budget for pulled images that nothing needs any more
+    /// @param proxies the proxies, by the names of their variables, such as `HTTP_PROXY`
+    /// @param budget the budget for pulled images that nothing needs any more
     public record Registries(
             List<String> insecure,
             List<String> mirrors,

@@ -10,7 +10,7 @@ import java.util.List;
 /// The answer to `GET /panal/problems`.
 ///
 /// @param scope `swarm`, or `node` if the rest of the swarm is unknown here
-/// @param node the one that answers; its id is empty outside a swarm
+/// @param node the node that answers; its id is empty outside a swarm
 public record Diagnosis(String scope, Problem.Subject node, List<Problem> problems) {
     /// Gives diagnoses. Its methods block for some seconds at most, and are thread-safe.
     public interface Source {

@@ -58,7 +58,7 @@ final class HostChecks implements AutoCloseable {
         thread.start();
     }
 
-    /// Those of the last look. If a look hangs, [Waits] says so.
+    /// The conditions of the last look. If a look hangs, [Waits] says so.
     List<Condition> conditions() {
         return conditions;
     }

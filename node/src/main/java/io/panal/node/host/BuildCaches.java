@@ -138,7 +138,7 @@ public final class BuildCaches {
         return caches;
     }
 
-    /// @param name from [#list]
+    /// @param name the name from [#list]
     /// @return false if a build uses the cache, or it is gone
     public boolean remove(String name) throws IOException {
         Path gone = root.resolve(NEW + UUID.randomUUID());

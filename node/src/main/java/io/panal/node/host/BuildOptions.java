@@ -49,7 +49,7 @@ public final class BuildOptions {
 
     /// The request for the container of one command.
     ///
-    /// @param networkMode as in `docker run --network`
+    /// @param networkMode the network, as in `docker run --network`
     static CreateContainer request(HostConfig options, Build.Command command, String networkMode) {
         ObjectNode request = JsonNodeFactory.instance
                 .objectNode()

@@ -44,7 +44,7 @@ final class ContainerMounts {
         this.lookup = lookup;
     }
 
-    /// @param prepared by the daemon; they replace mounts of the request at the same place
+    /// @param prepared the mounts prepared by the daemon; they replace mounts of the request at the same place
     List<MountPlan> of(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
         boolean isOfBuild = details.origin().owner() instanceof Owner.Build;

@@ -16,7 +16,7 @@ public record ContainerServices(
         BuildCaches caches,
         EventFeed events) {
     /// @param watch the listener of `containers`
-    /// @param dataRoot the daemon's
+    /// @param dataRoot the daemon's data directory
     public static ContainerServices of(
             Containers containers, ContainerWatch watch, ContainerNetworks networks, Volumes volumes, Path dataRoot) {
         return new ContainerServices(

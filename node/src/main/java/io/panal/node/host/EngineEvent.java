@@ -11,9 +11,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// One line of `docker events`.
 ///
 /// @param type container, image, network, volume, service, node, secret or config
-/// @param labels of a container; all its events share this map, which an image can make large
+/// @param labels the labels of a container; all its events share this map, which an image can make large
 /// @param scope local or swarm
-/// @param stack of an object of the swarm; otherwise empty
+/// @param stack the stack of an object of the swarm; otherwise empty
 public record EngineEvent(
         String type,
         String action,

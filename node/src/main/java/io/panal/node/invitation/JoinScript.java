@@ -9,7 +9,7 @@ import java.util.Map;
 final class JoinScript {
     private JoinScript() {}
 
-    /// @param values by their names in the script, such as `ROLE`; may contain any text
+    /// @param values the values by their names in the script, such as `ROLE`; may contain any text
     static String of(Map<String, String> values) throws IOException {
         try (InputStream file = JoinScript.class.getResourceAsStream("join.sh")) {
             if (file == null) {

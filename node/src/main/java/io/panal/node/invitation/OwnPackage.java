@@ -24,7 +24,7 @@ final class OwnPackage {
     private final ReentrantLock making = new ReentrantLock();
 
     /// @param packer path of `setup/package/pack`
-    /// @param directory for built packages
+    /// @param directory the directory for built packages
     OwnPackage(Path packer, Path directory) {
         this.packer = packer;
         this.directory = directory;

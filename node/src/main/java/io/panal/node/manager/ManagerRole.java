@@ -78,7 +78,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// How this manager's membership in the log begins.
     public sealed interface Beginning {
-        /// @param generation of the new log
+        /// @param generation the generation of the new log
         record Bootstrap(long generation) implements Beginning {
             public Bootstrap() {
                 this(1);

@@ -104,7 +104,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
-    /// Of one request, which stays in memory while it waits; the node repeats the rest.
+    /// The limit for one request, which stays in memory while it waits; the node repeats the rest.
     private static final int DROPS_MAX = 200;
 
     private static final int ID_CHARACTERS_MAX = 64;

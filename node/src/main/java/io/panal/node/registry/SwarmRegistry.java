@@ -77,12 +77,12 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @param isKnown false while the swarm had a registry, and no leader has said since where it is
     public record Status(Optional<Id<Node>> keeper, String problem, boolean isKnown) {}
 
-    /// @param directory for names of images and for uploads
+    /// @param directory the directory for names of images and for uploads
     public SwarmRegistry(SharedImages sharing, Containers containers, Path directory) {
         this(sharing, containers, directory, ClusterSpec.REGISTRY_PORT);
     }
 
-    /// @param port for this host's clients; 0 chooses a free one
+    /// @param port the port for this host's clients; 0 chooses a free one
     public SwarmRegistry(SharedImages sharing, Containers containers, Path directory, int port) {
         this.sharing = sharing;
         this.containers = containers;

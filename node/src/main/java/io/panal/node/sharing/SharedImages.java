@@ -117,7 +117,7 @@ public final class SharedImages implements AutoCloseable {
 
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
 
-    /// @param port for other nodes; 0 chooses a free one
+    /// @param port the port for other nodes; 0 chooses a free one
     public SharedImages(ImageStore store, int port) {
         this(Optional.of(store), port);
     }
@@ -282,8 +282,8 @@ public final class SharedImages implements AutoCloseable {
 
     /// Asks the leader which of these images its services need.
     ///
-    /// @param keys as of [NeededImages#key]
-    /// @return all of them if no leader answers, or if this node is in no swarm
+    /// @param keys the images' keys, as of [NeededImages#key]
+    /// @return all keys if no leader answers, or if this node is in no swarm
     public Set<String> findNeeded(List<String> keys) throws InterruptedException {
         Set<String> needed = new HashSet<>();
         for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {

@@ -37,7 +37,7 @@ final class SharingProtocol {
         return NodeName.of(connection.peer()).orElseThrow(() -> new IOException("the peer names no node"));
     }
 
-    /// @param offset of the first byte to send
+    /// @param offset the offset of the first byte to send
     record Question(String piece, long offset) {
         static Question read(DataInputStream in) throws IOException {
             return new Question(in.readUTF(), in.readLong());

@@ -91,7 +91,7 @@ public final class NodeAddresses {
 
     /// Returns the address at which this host itself reaches a listener.
     ///
-    /// @param listen for example `0.0.0.0:2377`
+    /// @param listen the address to listen on, for example `0.0.0.0:2377`
     static String onThisHost(String listen) {
         int colon = listen.lastIndexOf(':');
         return switch (hostOf(listen)) {

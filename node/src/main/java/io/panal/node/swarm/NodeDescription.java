@@ -37,7 +37,7 @@ public final class NodeDescription {
                 Optional.empty());
     }
 
-    /// Without the node's certificate.
+    /// The description without the node's certificate.
     static Node.Description of(SwarmNode.Host host) throws IOException {
         return describe(host.engineVersion(), host.options().get(), TlsFacts.NONE)
                 .withTransferPort(host.images().port());

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// @param labels engine labels, for constraints (`engine.labels`)
 /// @param resources generic resources of the node
 /// @param advertiseAddress default address or interface to advertise; empty chooses one
-/// @param transferPort for images and volumes that other nodes fetch
+/// @param transferPort the port for images and volumes that other nodes fetch
 public record NodeOptions(
         Map<String, String> labels,
         List<TaskSpec.GenericResource> resources,

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// The files of this node's membership, in `DATA/swarm`.
 record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certificates) {
-    /// @param settings of `--force-new-cluster`
+    /// @param settings the settings of `--force-new-cluster`
     /// @param otherHost the address of the host that has this node's identity
     record StoredIntent(Intent kind, InitSettings settings, String otherHost) {
         StoredIntent(Intent kind) {

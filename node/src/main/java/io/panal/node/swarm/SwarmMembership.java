@@ -62,7 +62,7 @@ final class SwarmMembership implements AutoCloseable {
 
     /// What the actor has last observed and decided.
     ///
-    /// @param problem for a user; empty if nothing holds the node up
+    /// @param problem a sentence for a user; empty if nothing holds the node up
     record Status(Optional<NodeFacts> facts, Next next, String problem) {
         /// Whether the node has its role and its orders.
         boolean isSettled() {
@@ -75,7 +75,7 @@ final class SwarmMembership implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    /// @param entering for [Step#ENTER]. It has the request's secrets, which are not stored
+    /// @param entering the work for [Step#ENTER]. It has the request's secrets, which are not stored
     /// @param outcome gets the first failure, or nothing when the intent is fulfilled
     private record Request(Work entering, BlockingQueue<Optional<IOException>> outcome) {}
 

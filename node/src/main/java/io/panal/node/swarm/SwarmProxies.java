@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Asks nodes about their proxies for routes: one question and one answer over a link.
 ///
-/// @param own this node's
+/// @param own this node's proxy
 public record SwarmProxies(SwarmNode swarm, HttpsProxy own) implements NodeProxies {
     static final String KIND = "proxy";
 

@@ -48,7 +48,7 @@ public final class LoadReporter implements AutoCloseable {
     private volatile Wanted wanted = new Wanted(Set.of(), Map.of(), Duration.ZERO);
     private volatile Optional<Thread> thread = Optional.empty();
 
-    /// By container.
+    /// The readings, by container.
     private Map<String, Reading> readings = Map.of();
 
     /// @param counted the services with ready tasks whose requests count

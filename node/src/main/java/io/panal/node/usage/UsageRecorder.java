@@ -27,7 +27,7 @@ public final class UsageRecorder implements AutoCloseable {
 
     /// The kernel's counters at one time.
     ///
-    /// @param tasks by the id of their container
+    /// @param tasks the readings, by the id of their container
     private record Counters(long atNanos, Reading host, Map<String, Reading> tasks, Map<String, Owner> owners) {}
 
     public UsageRecorder(Containers containers) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /// Writes tasks' secrets and configs to files in memory, and removes them with the task.
 ///
-/// @param directory on a tmpfs
+/// @param directory a directory on a tmpfs
 record TaskFiles(Path directory) {
     private static final int READABLE = 0444;
     private static final int PERMISSIONS = 07777;

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 
 /// The places and settings of a lab.
 ///
-/// @param home of the installed program
+/// @param home the directory of the installed program
 /// @param storage where its machines are stored
 /// @param cidr the machines' network, given as this host's address in it
-/// @param options of `panal machine create`
+/// @param options the options of `panal machine create`
 record LabSite(Path home, Path storage, String cidr, List<String> options, boolean quiet, Session session) {
     static final List<String> MANAGERS = IntStream.rangeClosed(1, 3)
             .mapToObj(i -> "docker-swarm-manager-" + i)

@@ -145,7 +145,7 @@ record RegistryProcess(LabSite site) {
         }
     }
 
-    /// In the kernel's format for command lines.
+    /// The words in the kernel's format for command lines.
     private static String line(List<String> words) {
         return String.join("\0", words) + "\0";
     }

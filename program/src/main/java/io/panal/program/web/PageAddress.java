@@ -24,9 +24,10 @@ import java.util.Optional;
 record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     private static final int TOKEN_BYTES = 16;
 
-    /// @param arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and `tlskey`
+    /// @param arguments the arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and
+    ///     `tlskey`
     /// @param usual the default address
-    /// @param directory for tokens and a certificate
+    /// @param directory the directory for tokens and a certificate
     static PageAddress of(Arguments arguments, String usual, Path directory) throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
@@ -61,7 +62,7 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
 
     /// The URL for a browser that has this token.
     ///
-    /// @param port on which the server listens, because the address may leave the choice to it
+    /// @param port the port on which the server listens, because the address may leave the choice to it
     String link(int port, String token) throws UnknownHostException {
         return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host(), port, token);
     }

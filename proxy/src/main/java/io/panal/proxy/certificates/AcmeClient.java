@@ -211,7 +211,7 @@ final class AcmeClient implements AutoCloseable {
     /// Opens an order, which issues nothing yet.
     ///
     /// @param former the certificate of this authority that the new one replaces, which spares its rate limits
-    /// @param place for DNS-01; empty for HTTP-01
+    /// @param place the record for DNS-01; empty for HTTP-01
     Certificate.Order order(String host, Optional<Certificate.Issued> former, Optional<Certificate.TxtRecord> place)
             throws IOException, InterruptedException {
         Order order = call(() -> {
@@ -324,7 +324,7 @@ final class AcmeClient implements AutoCloseable {
 
     /// Asks the authority when to renew a certificate (ARI, RFC 9773).
     ///
-    /// @param random from 0 to 1; chooses the time in the authority's window
+    /// @param random a number from 0 to 1; chooses the time in the authority's window
     /// @return the present plan without further inquiries, if the authority does not tell
     Certificate.Renewal renewal(Certificate.Issued issued, Instant now, double random)
             throws IOException, InterruptedException {

@@ -43,7 +43,7 @@ public final class CertificateIssuer implements AutoCloseable {
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
     private final Thread thread = LastingThreads.virtual("certificates").unstarted(this::run);
 
-    /// Of the running jobs; used only on the thread.
+    /// The settings of the running jobs; used only on the thread.
     private HttpsSettings settings = new HttpsSettings(Map.of());
 
     /// What the issuer needs of its manager.

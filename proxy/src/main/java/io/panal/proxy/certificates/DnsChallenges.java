@@ -17,7 +17,7 @@ import org.xbill.DNS.Name;
 
 /// Publishes and removes the records of DNS-01 (RFC 8555, 8.4).
 ///
-/// @param providers by the zones in the settings
+/// @param providers the providers, by the zones in the settings
 record DnsChallenges(Map<String, DnsProvider> providers) {
     private static final System.Logger LOG = System.getLogger(DnsChallenges.class.getName());
     private static final Duration SPREADING = Duration.ofMinutes(3);

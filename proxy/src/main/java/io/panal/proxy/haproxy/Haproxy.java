@@ -40,7 +40,7 @@ final class Haproxy {
     /// The certificates whose files are written, by host name.
     private final Map<String, Written> written = new HashMap<>();
 
-    /// Those that this HAProxy cannot load. One of them must not close the other routes.
+    /// The certificates that this HAProxy cannot load. One of them must not close the other routes.
     private final Map<String, String> refused = new TreeMap<>();
 
     /// Disabled servers that still have connections.

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /// Finds the distribution's HAProxy.
 ///
-/// @param directories with colons between them
+/// @param directories paths with colons between them
 record HaproxyProgram(String directories) {
     static final HaproxyProgram OF_HOST =
             new HaproxyProgram(Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin");

@@ -196,7 +196,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         }
     }
 
-    /// By the number of each of these backends.
+    /// The requests, by the number of each of these backends.
     Map<Integer, Requests> requests(List<Integer> backends) throws IOException {
         Map<Integer, Requests> counts = new HashMap<>();
         for (List<Integer> some : backends.stream()

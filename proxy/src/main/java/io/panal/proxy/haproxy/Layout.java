@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 /// @param backends the position is the number in the backend's name
 /// @param maps the entries of each of [#MAPS]
 /// @param certificates a digest for each host name
-/// @param passwords as in [Sites]; a daemon that starts without a leader needs them
+/// @param passwords the passwords, as in [Sites]; a daemon that starts without a leader needs them
 /// @param settings a change needs a reload
 record Layout(
         List<Backend> backends,
@@ -56,7 +56,7 @@ record Layout(
     /// health is checked after 30 s. Clients and proxies often give up after a minute.
     private static final Duration WAIT_FOR_TASK = Duration.ofSeconds(50);
 
-    /// @param target as in [Sites]; empty for a spare one
+    /// @param target the target, as in [Sites]; empty for a spare one
     record Backend(String target, List<String> servers) {
         static final Backend SPARE = new Backend("", List.of());
     }
@@ -72,7 +72,7 @@ record Layout(
 
     /// The layout for other sites. It has more backends only if the spare ones do not suffice.
     ///
-    /// @param digests of the certificates, by host name
+    /// @param digests the digests of the certificates, by host name
     Layout next(Sites wanted, Map<String, String> digests, Instant now) {
         List<Backend> next = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();

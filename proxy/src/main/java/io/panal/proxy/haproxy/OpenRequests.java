@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 ///
 /// HAProxy closes its idle connections to such a task, so each remaining connection carries a request.
 ///
-/// @param namespace the task's
+/// @param namespace the task's namespace
 public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supplier<NetworkOrders> orders) {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 

@@ -28,7 +28,7 @@ public final class RequestCounter {
     private final HaproxySocket socket;
     private final LineServer server;
 
-    /// By target.
+    /// The waiting requests, by target.
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
     private volatile Layout layout = Layout.NONE;
     private volatile boolean hasPredecessors;

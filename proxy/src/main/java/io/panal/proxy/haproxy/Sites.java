@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// What the orders want of the proxy. A *target* is a service and a port of its tasks.
 ///
-/// @param routes by each of [Route#keys]
+/// @param routes the sites, by each of [Route#keys]
 /// @param servers by target, the address and port of each ready task
 /// @param awaited the targets that have no ready task, and should get one; true if that is on demand
 /// @param certificates PEM by host name

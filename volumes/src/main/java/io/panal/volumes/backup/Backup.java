@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// One snapshot in a repository.
 ///
-/// @param id restic's, 64 hexadecimal digits
+/// @param id restic's id, 64 hexadecimal digits
 /// @param tags `name=value`
 public record Backup(String id, Instant time, String host, List<String> tags) {
     static final String METHOD = "method=";

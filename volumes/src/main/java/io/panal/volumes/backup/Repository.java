@@ -118,7 +118,7 @@ public final class Repository {
 
     /// The repository beside this one that a further swarm gets.
     ///
-    /// @param number from 1, which is this one
+    /// @param number the repository's number, from 1, which is this one
     Repository numbered(int number) {
         Map<String, String> other = new TreeMap<>(values);
         other.put(LOCATION, value(LOCATION) + (number == 1 ? "" : "+" + number));
@@ -144,7 +144,7 @@ public final class Repository {
 
     /// Writes the files that restic and ssh need.
     ///
-    /// @param directory only root can read it
+    /// @param directory a directory that only root can read
     /// @return restic's options
     List<String> prepare(Path directory) throws IOException {
         Matcher sftp = SFTP.matcher(value(LOCATION));

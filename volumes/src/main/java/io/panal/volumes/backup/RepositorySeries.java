@@ -11,7 +11,7 @@ import java.util.Optional;
 ///
 /// A series has numbers because restic cannot list a directory of repositories.
 ///
-/// @param first a derived one
+/// @param first the volume's first repository, derived from the user's file
 public record RepositorySeries(Repository first, Restic.Setup setup) {
     /// A user may have deleted the repositories of earlier drills.
     private static final int GAP_MAX = 3;

@@ -40,7 +40,8 @@ final class ResticProcess implements AutoCloseable {
     private volatile boolean isCutOff;
 
     /// @param directory restic's working directory
-    /// @param mostBytes of output; more ends restic. Whoever can write to the repository decides how much it prints
+    /// @param mostBytes the limit of output; more ends restic. Whoever can write to the repository decides how
+    ///     much it prints
     ResticProcess(List<String> command, Map<String, String> environment, Path directory, long mostBytes)
             throws IOException {
         List<String> words = new ArrayList<>(Priority.normalPriorityCommand());

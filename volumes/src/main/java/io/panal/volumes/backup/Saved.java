@@ -8,7 +8,7 @@ import java.util.Map;
 /// A backup that has succeeded.
 ///
 /// @param notice what failed afterwards; empty if nothing
-/// @param sizeBytes of a volume's files; 0 for the state
+/// @param sizeBytes the size of a volume's files; 0 for the state
 public record Saved(String snapshot, String notice, long sizeBytes) {
     private static final System.Logger LOG = System.getLogger(Saved.class.getName());
 

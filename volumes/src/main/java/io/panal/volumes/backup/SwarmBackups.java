@@ -34,7 +34,7 @@ public final class SwarmBackups {
 
     /// An image to save.
     ///
-    /// @param name with its digest
+    /// @param name the name with its digest
     /// @param archive writes what [ImageReader] reads
     public record Image(String name, Restic.Content archive) {}
 
@@ -43,7 +43,7 @@ public final class SwarmBackups {
         void read(String name, Path archive) throws IOException;
     }
 
-    /// @param file the user's
+    /// @param file the repository that the user's file names
     public SwarmBackups(Repository file, Restic.Setup setup) throws IOException {
         series = new RepositorySeries(file.derived(Repositories.STATE), setup);
     }

@@ -127,7 +127,7 @@ public final class VolumeBackups {
 
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
     ///
-    /// @return in the order of the parts
+    /// @return the results, in the order of the parts
     public List<Saved> backUp(List<Part> parts) throws IOException, InterruptedException {
         try (var open = new Workplace.Stack()) {
             List<Piece> pieces = new ArrayList<>();

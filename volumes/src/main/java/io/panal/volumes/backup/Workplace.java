@@ -14,7 +14,7 @@ import java.util.List;
 
 /// The temporary files of one backup, restore or check. Closing removes them.
 ///
-/// @param path on the volumes' file system
+/// @param path a directory on the volumes' file system
 record Workplace(Path path, VolumeCommands commands) implements Closeable {
     private static final String VIEW = "view/_data";
 

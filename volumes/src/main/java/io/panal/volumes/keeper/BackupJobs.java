@@ -23,7 +23,7 @@ final class BackupJobs {
     private final Runnable ended;
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
 
-    /// @param saved by the volumes' names; filled before the job ends
+    /// @param saved the results, by the volumes' names; filled before the job ends
     private record Run(Job job, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved) {
         boolean concerns(List<VolumeOrder> others) {
             return orders.stream()

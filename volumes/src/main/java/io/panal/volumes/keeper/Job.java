@@ -23,7 +23,7 @@ final class Job {
 
     /// Starts the work.
     ///
-    /// @param id of the transfer or backup
+    /// @param id the id of the transfer or backup
     /// @param ended called after the last news
     Job(String id, Work work, Runnable ended) {
         thread = Thread.ofVirtual().name("volume-" + id).start(() -> {

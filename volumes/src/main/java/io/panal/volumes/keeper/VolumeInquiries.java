@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
     public static final String KIND = "volumes";
 
-    /// The newest ones that fit into one message.
+    /// The newest backups that fit into one message.
     private static final int MOST = 2000;
 
     private static final Pattern SET_ASIDE = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*");
@@ -33,7 +33,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
     public sealed interface Question {}
 
     /// @param secret its name, for messages
-    /// @param repository the volume's own, in base 64
+    /// @param repository the volume's own repository, in base 64
     public record Snapshots(String volume, String secret, String repository) implements Question {
         public List<Backup> read(Restic.Setup setup) throws IOException, InterruptedException {
             return new RepositorySeries(Repository.decoded("secret " + secret, repository), setup)

@@ -73,7 +73,7 @@ public final class VolumeKeeper implements AutoCloseable {
         void send(Socket to) throws IOException, InterruptedException;
     }
 
-    /// @param id of a transfer
+    /// @param id the id of a transfer
     private record Work(Id<Volume> volume, String id, Volume.Phase phase) {}
 
     /// @param owned what has become of the volumes that this node owns, by their names

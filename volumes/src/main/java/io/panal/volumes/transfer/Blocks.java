@@ -39,7 +39,7 @@ final class Blocks implements AutoCloseable {
     /// Fills [#chunk] and [#sums].
     ///
     /// @param position the start of a block
-    /// @param bytes at most a chunk
+    /// @param bytes the number of bytes, at most a chunk
     /// @return the sum of these blocks
     Sum read(OpenFile file, long position, int bytes) throws IOException {
         checkInterrupt();

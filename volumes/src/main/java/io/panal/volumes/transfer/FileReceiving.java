@@ -287,7 +287,7 @@ final class FileReceiving {
         }
     }
 
-    /// @param root for the [Sandbox]
+    /// @param root the directory for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
         List<Summed> summed = summed();
         String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);

@@ -46,7 +46,7 @@ final class FileSending implements AutoCloseable {
     /// Makes the copy equal to the volume, as far as that holds still.
     ///
     /// @param isRepair whether both sides read all again, and the target deletes each file whose metadata differs
-    /// @param root for the [Sandbox]
+    /// @param root the directory for the [Sandbox]
     /// @return whether the target lacked anything
     boolean round(boolean isRepair, Path root) throws IOException, InterruptedException {
         if (isRepair) {

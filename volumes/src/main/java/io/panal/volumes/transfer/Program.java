@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// It is the first process of a PID namespace, and the kernel kills it when the thread that started it ends. So
 /// neither it nor its children outlive the daemon.
 ///
-/// @param name for messages
+/// @param name the name for messages
 /// @param harmless the exit statuses that are no failure
 record Program(String name, List<String> command, Set<Integer> harmless) {
     private static final System.Logger LOG = System.getLogger(Program.class.getName());

@@ -11,7 +11,7 @@ import java.util.List;
 /// read-only. It has no network, no `/proc`, no devices and no other processes.
 ///
 /// @param root an own directory, which becomes the program's root
-/// @param mountOptions for `/data`
+/// @param mountOptions the options for `/data`
 /// @param capabilities all that the program keeps, as setpriv(1) names them
 record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
     private static final List<String> PROGRAMS = List.of("usr", "bin", "sbin", "lib", "lib64");

@@ -36,7 +36,7 @@ record SettledTrees(Map<String, Sums> byPath) {
     /// rsync gets these paths as patterns on its command line.
     private static final Pattern PLAIN = Pattern.compile("[\\w./ @+=-]{0,200}");
 
-    /// @param content of all that is below a directory, as in [Tree#sum]
+    /// @param content the sum of all that is below a directory, as in [Tree#sum]
     /// @param version changes with any change in or to the directory
     record Sums(Sum content, Sum version) {}
 
@@ -135,7 +135,7 @@ record SettledTrees(Map<String, Sums> byPath) {
         return new Sum(mixed.nextLong(), mixed.nextLong());
     }
 
-    /// Those in which nothing has changed since.
+    /// The trees in which nothing has changed since.
     SettledTrees unchanged(Tree tree) throws IOException {
         if (byPath.isEmpty()) {
             return this;

@@ -9,9 +9,9 @@ import java.util.Locale;
 
 /// Whether a disk has room for a copy.
 public enum Space {
-    /// Another node's. A copy must not take the last bytes, which the daemon needs for its own files.
+    /// Another node's disk. A copy must not take the last bytes, which the daemon needs for its own files.
     OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
-    /// The volume's own.
+    /// The volume's own disk.
     OF_SOURCE("the volume's disk", "free some space there (docker system prune)");
 
     private static final long TARGETS_RESERVE_BYTES = 16 << 20;

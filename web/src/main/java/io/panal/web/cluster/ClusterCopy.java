@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
 final class ClusterCopy {
-    /// Of one slot; more are told as "at least".
+    /// The most crashes that are counted for one slot; more are told as "at least".
     private static final int MOST_CRASHES = 100;
 
     private final Map<String, JsonObject> services = new LinkedHashMap<>();

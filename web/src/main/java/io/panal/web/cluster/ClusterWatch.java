@@ -46,7 +46,7 @@ public final class ClusterWatch implements AutoCloseable {
         record Closed() implements Letter {}
     }
 
-    /// @param managers of which any may answer; closed with this watch
+    /// @param managers the managers, of which any may answer; closed with this watch
     public ClusterWatch(Managers managers) {
         this.managers = managers;
         this.reader = new ClusterReader(managers, report -> mailbox.add(new Letter.Reported(report)), now());

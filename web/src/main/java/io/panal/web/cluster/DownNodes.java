@@ -8,11 +8,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The nodes that do not answer, by id. Their tasks keep the state that they reported last.
 ///
-/// @param missed those that are not drained, so that a global service should run on them
+/// @param missed the nodes that are not drained, so that a global service should run on them
 record DownNodes(Set<String> all, Set<String> missed) {
     static final DownNodes NONE = new DownNodes(Set.of(), Set.of());
 
-    /// @param nodes from [Drawing#nodes]
+    /// @param nodes the nodes from [Drawing#nodes]
     static DownNodes of(Collection<ObjectNode> nodes) {
         return new DownNodes(
                 ids(nodes, _ -> true),

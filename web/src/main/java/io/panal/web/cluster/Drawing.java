@@ -40,7 +40,7 @@ final class Drawing {
         return drawn;
     }
 
-    /// @param networks from [#networks], because a service may refer to one by its name
+    /// @param networks the networks from [#networks], because a service may refer to one by its name
     static ObjectNode service(JsonObject service, ServiceHealth health, Map<String, ObjectNode> networks) {
         ObjectNode drawn = object(service.text("ID"), service.text("Spec.Name"));
         drawn.put("stack", service.strings("Spec.Labels").getOrDefault(STACK, ""));

@@ -33,7 +33,7 @@ final class History {
         begin = at;
     }
 
-    /// @param changes from [Picture#since]
+    /// @param changes the changes, from [Picture#since]
     void add(ObjectNode changes, Instant at) {
         var step = new Step(at, changes, changes.toString().length());
         steps.add(step);

@@ -53,7 +53,7 @@ final class Lookout implements AutoCloseable {
         /// One of the services has been removed.
         record Missed(Question.OfServices question) implements News {}
 
-        /// @param failure with a message for the user
+        /// @param failure the failure, with a message for the user
         record Lost(IOException failure) implements News {}
     }
 

@@ -34,7 +34,7 @@ public final class Managers implements AutoCloseable {
         this.places = places;
     }
 
-    /// @param manager one that is known to answer at present
+    /// @param manager a manager that is known to answer at present
     void prefer(Optional<DaemonAddress> manager) {
         preferred = manager;
     }

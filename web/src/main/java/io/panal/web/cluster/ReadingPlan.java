@@ -36,7 +36,7 @@ final class ReadingPlan {
         return backlogs.computeIfAbsent(part, Backlog::new);
     }
 
-    /// @param service of a service or task that has changed
+    /// @param service the service that has changed, or whose task has
     void hear(PicturePart part, String service, Duration now) {
         // A proxy may hide the engine's name.
         hasTaskEvents |= part == PicturePart.TASKS;
@@ -72,7 +72,8 @@ final class ReadingPlan {
 
     /// The questions whose time has come; they count as asked.
     ///
-    /// @param isKnown of a service's id; the engine refuses to list the tasks of a removed service
+    /// @param isKnown whether a service with this id is known; the engine refuses to list the tasks of a removed
+    ///     service
     List<Question> ask(Duration now, boolean isWatched, Predicate<String> isKnown) {
         if (isComplete()) {
             backlog(PicturePart.TASKS).forget(isKnown.negate());

@@ -34,7 +34,7 @@ final class ServiceHealth {
         }
     }
 
-    /// @param tasks all of the service, including ended ones
+    /// @param tasks all tasks of the service, including ended ones
     ServiceHealth(JsonObject service, Collection<ListedTask> tasks, DownNodes down, Instant now) {
         this.service = service;
         this.down = down;
@@ -151,7 +151,7 @@ final class ServiceHealth {
         return completed() >= wanted() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
     }
 
-    /// Those of the last minutes, and older ones from which the service has not recovered.
+    /// The failures of the last minutes, and older ones from which the service has not recovered.
     Optional<Failures> failures() {
         boolean isLacking = (isJob() ? completed() : running()) < wanted();
         return slots.stream()

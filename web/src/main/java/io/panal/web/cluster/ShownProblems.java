@@ -16,7 +16,7 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
     /// Their causes quote restic or a receiver, and so may contain credentials.
     private static final List<String> NOT_FOR_READERS = List.of("volumes", "backup", "alerts");
 
-    /// @param type of the object
+    /// @param type the type of the object
     /// @param cause empty, as is the cure, if the visitor may not read it
     public record Shown(
             String id,

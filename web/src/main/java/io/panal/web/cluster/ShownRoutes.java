@@ -10,10 +10,10 @@ import java.util.List;
 
 /// The routes as the page shows them. Readers may see all of it: certificates are public.
 ///
-/// @param nodes those that do not serve the routes
+/// @param nodes the nodes that do not serve the routes
 public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
     /// @param name empty for a service whose labels are not understood
-    /// @param end of the certificate, RFC 3339; empty if there is none
+    /// @param end the expiry of the certificate, RFC 3339; empty if there is none
     /// @param trouble what is wrong with the route or its certificate; empty if nothing is
     public record ShownRoute(
             String name,

@@ -30,7 +30,7 @@ final class Enrolment {
 
     /// What a machine needs to join.
     ///
-    /// @param address of a manager
+    /// @param address the address of a manager
     record Invitation(String address, String managerToken, String workerToken) {
         String token(String role) {
             return role.equals("manager") ? managerToken : workerToken;

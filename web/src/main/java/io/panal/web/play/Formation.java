@@ -57,7 +57,7 @@ final class Formation {
 
     /// Creates machines, and joins those with a role to the swarm.
     ///
-    /// @param manager of an existing swarm; without one, the first new manager creates a swarm
+    /// @param manager a manager of an existing swarm; without one, the first new manager creates a swarm
     void add(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         StartQueue.HOST.run(
                 () -> create(members, manager),

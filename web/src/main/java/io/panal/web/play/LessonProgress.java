@@ -21,7 +21,7 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
 
     /// The result of a step's check.
     ///
-    /// @param message as the student saw it
+    /// @param message the message as the student saw it
     public record Check(int step, boolean passed, String message, Instant at) {}
 
     /// The progress with new machines, in which all earlier steps are done.

@@ -33,7 +33,7 @@ public record MachineShell(EntryCommands commands) {
 
     /// Runs a program and waits for its end; keeps the first megabyte of its output and of its errors.
     ///
-    /// @param input for the program; the caller closes it
+    /// @param input the input for the program; the caller closes it
     public CommandResult run(MachineName name, List<String> command, InputStream input) throws IOException {
         Process process = start(name, command);
         try (var scope = Executors.newVirtualThreadPerTaskExecutor();

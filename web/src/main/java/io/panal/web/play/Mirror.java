@@ -31,7 +31,7 @@ public final class Mirror implements Closeable {
     private final Set<MachineSubnet> served = new HashSet<>();
     private final Set<MachineSubnet> reported = new HashSet<>();
 
-    /// @param directory for its content
+    /// @param directory the directory for its content
     /// @param cache     for images built from Debian's packages, shared with the lab
     public Mirror(Path directory, Path cache) throws IOException {
         // Sessions must not push: all others would run their images. Only the mirror's own client gets permits.

@@ -32,8 +32,8 @@ final class Observer {
         this.engines = engines;
     }
 
-    /// @param roles by machine, for machines in the swarm
-    /// @param ports by machine
+    /// @param roles the roles by machine, for machines in the swarm
+    /// @param ports the ports, by machine
     record Observed(Map<String, NodeRole> roles, Map<String, List<Integer>> ports) {
         Observed {
             roles = Map.copyOf(roles);

@@ -159,7 +159,7 @@ public final class PlaySession {
         observer.look(states.running());
     }
 
-    /// The same, unless it was done a moment ago.
+    /// Calls [#look], unless it was done a moment ago.
     public void lookIfNeeded() throws IOException {
         if (observer.age().compareTo(FRESH) > 0) {
             look();

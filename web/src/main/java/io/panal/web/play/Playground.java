@@ -46,7 +46,7 @@ public final class Playground {
     private final Map<String, PlaySession> open = new TreeMap<>();
     private volatile Consumer<MachineSubnet> networks = _ -> {};
 
-    /// @param directory for its sessions and templates
+    /// @param directory the directory for its sessions and templates
     /// @param home      the program's directory, which machines run
     public Playground(Path directory, Path home, Allowance allowance, InstantSource clock) {
         this.directory = directory;
@@ -130,7 +130,7 @@ public final class Playground {
         return add(name, Optional.empty());
     }
 
-    /// The same for a student, if one is given.
+    /// Adds a session for a student, if one is given.
     public PlaySession add(String name, Optional<Student> student) throws IOException {
         if (name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
             throw new HttpRefusal(

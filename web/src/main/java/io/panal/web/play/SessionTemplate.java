@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param name     lower-case letters, digits and hyphens
 /// @param title    by language, `en` and `es`
 /// @param networks created before the services, in the Engine API's format
-/// @param services in the Engine API's format
+/// @param services the services, in the Engine API's format
 /// @param stacks   compose files by the stack's name
 /// @param checks   commands in the first machine that succeed when the session is ready
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -39,8 +39,8 @@ public record SessionTemplate(
     /// One machine.
     ///
     /// @param role   `manager`, `worker`, or empty to stay outside of the swarm
-    /// @param labels of its node
-    /// @param images to pull
+    /// @param labels the labels of its node
+    /// @param images the images to pull
     /// @param run    commands to run in order when the swarm is ready
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Member(String name, String role, Map<String, String> labels, List<String> images, List<String> run) {

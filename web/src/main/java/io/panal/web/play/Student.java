@@ -5,7 +5,7 @@ import io.panal.http.HttpRefusal;
 /// Who has created a session with the students' link. Both parts are the student's own claim.
 ///
 /// @param id   chosen at random by the browser; an address would be the same for a whole class behind one router
-/// @param name for the teacher
+/// @param name the name for the teacher
 public record Student(String id, String name) {
     private static final int LONGEST = 80;
 

@@ -45,8 +45,8 @@ public final class DashboardServer implements Closeable {
 
     /// The cluster to show.
     ///
-    /// @param managers of which any may answer
-    /// @param docker for shells
+    /// @param managers the managers, of which any may answer
+    /// @param docker the client for shells
     public record Cluster(List<DaemonAddress> managers, boolean readOnly, DockerClient docker) {
         public Cluster {
             managers = List.copyOf(managers);

@@ -37,7 +37,7 @@ final class Forwarder implements Closeable {
     private int next;
 
     /// @param listen the address at which this host can be reached
-    /// @param range without one, the kernel chooses the ports
+    /// @param range the range of ports; without one, the kernel chooses the ports
     Forwarder(InetAddress listen, Optional<PortRange> range) {
         this.listen = listen;
         this.range = range;

@@ -150,7 +150,7 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
     /// Shows the browser the terminal that its call names.
     ///
     /// @param place the terminal's location, in which its name is unique
-    /// @param command for a new terminal
+    /// @param command the command for a new terminal
     static void serve(Call call, SessionTerminals terminals, String place, SessionTerminals.Command command)
             throws IOException {
         String id = call.name("id");

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// The link turns the pass into a cookie, so that an application can load its own files. Browsers send cookies to all
 /// ports of a host, so each connection carries one request, from which the passes of all ports are removed.
 ///
-/// @param port of this host
+/// @param port a port of this host
 /// @param pass a secret that opens only this port
 record PortProxy(int port, InetSocketAddress target, String pass) implements Acceptor.Handler {
     private static final String LINK = "/.panal-pass/";

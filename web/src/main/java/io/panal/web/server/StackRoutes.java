@@ -39,7 +39,7 @@ final class StackRoutes implements RouteGroup {
     /// @param session its key; empty in the dashboard
     private record Stack(String session, String name) {}
 
-    /// @param revision that of the review which the user has seen
+    /// @param revision the revision of the review which the user has seen
     private record Typed(
             @Nullable String text,
             @Nullable String variables,

@@ -8,8 +8,9 @@ import java.util.List;
 public sealed interface Answer {
     /// The command is committed.
     ///
-    /// @param id of the created or changed object
-    /// @param version of the state after the commit; every view with at least this version contains the change
+    /// @param id the id of the created or changed object
+    /// @param version the version of the state after the commit; every view with at least this version contains
+    ///     the change
     record Done(String id, long version, List<String> warnings) implements Answer {
         public Done {
             warnings = List.copyOf(warnings);

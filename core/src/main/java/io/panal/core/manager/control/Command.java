@@ -34,7 +34,7 @@ public sealed interface Command {
     /// @param managerAddress host:port at which later managers reach this one
     record ForceNewCluster(Id<Node> self, String managerAddress) implements Command {}
 
-    /// @param version of the cluster object on which the spec is based
+    /// @param version the version of the cluster object on which the spec is based
     /// @param fresh replacements for present keys
     /// @param backup one that has just ended. A leader of release 0.2.0 ignores it, and at worst makes another
     record UpdateCluster(
@@ -72,7 +72,7 @@ public sealed interface Command {
     record RemoveNode(Id<Node> id, boolean force) implements Command {}
 
     /// @param registryAuth base 64, as the client sent it; empty if none
-    /// @param managerDigest as in [io.panal.core.model.Revision]
+    /// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
     /// @param deployment empty from release 0.1.0
     record CreateService(
             Id<Service> id,
@@ -94,7 +94,7 @@ public sealed interface Command {
         }
     }
 
-    /// @param version of the service on which the spec is based
+    /// @param version the version of the service on which the spec is based
     /// @param rollback whether to return to the previous spec; `spec` is then ignored
     record UpdateService(
             Id<Service> id,
@@ -144,7 +144,7 @@ public sealed interface Command {
     /// the later id replaces the earlier one.
     ///
     /// @param network its name or id
-    /// @param names of the container; its own name comes first
+    /// @param names the names of the container; its own name comes first
     /// @param address the requested address, without prefix length; empty for any
     /// @param disablesIpv6 whether it has no use for such an address
     record HostGuest(
@@ -173,7 +173,7 @@ public sealed interface Command {
         }
     }
 
-    /// @param name the volume's
+    /// @param name the volume's name
     record ChangeVolume(String name, VolumeRequest request) implements Command {}
 
     record CreateSecret(Id<Secret> id, Secret.SecretSpec spec) implements Command {}
@@ -209,7 +209,7 @@ public sealed interface Command {
 
     /// Creates or replaces a user.
     ///
-    /// @param version of the record that it replaces; 0 for a new one
+    /// @param version the version of the record that it replaces; 0 for a new one
     record PutUser(User user, long version) implements Command {}
 
     /// Stores the authority; if there is one, only adds the hosts to it.

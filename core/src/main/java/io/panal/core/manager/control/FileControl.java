@@ -97,7 +97,7 @@ final class FileControl {
                 .flatMap(volume -> view.servicesMounting(volume.name()).stream());
     }
 
-    /// @param name of the object to remove; empty if it does not exist
+    /// @param name the name of the object to remove; empty if it does not exist
     static <T extends Stored<T>> Answer remove(String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
             return Answers.missing(kind, id);

@@ -128,7 +128,7 @@ final class VolumeControl {
         return replace(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
     }
 
-    /// @param sources by the names of the volumes, which all change in one entry of the log
+    /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.Backup> sources) {}
 
     private static Answer replace(Volume volume, Replacement asked, Turn turn) {

@@ -11,13 +11,13 @@ import java.util.Optional;
 public sealed interface VolumeRequest {
     /// Moves it, and all volumes that share a task with it.
     ///
-    /// @param id of the transfer
+    /// @param id the id of the transfer
     /// @param leavesBinds whether its services may leave writable bind mounts behind
     record Move(String id, Id<Node> target, boolean leavesBinds) implements VolumeRequest {}
 
     /// Replaces it by a backup. The volume need not exist.
     ///
-    /// @param id of the transfer
+    /// @param id the id of the transfer
     /// @param target if empty, its owner or the best other node
     /// @param repository the secret's name; if empty, that in the volume's labels
     /// @param source the name under which the backup was saved
@@ -36,7 +36,7 @@ public sealed interface VolumeRequest {
 
     /// Replaces it by a copy that a node has. The volume need not exist.
     ///
-    /// @param id of the transfer
+    /// @param id the id of the transfer
     /// @param copies the names of local volumes, by the volumes that they replace
     record Adopt(String id, Id<Node> node, Map<String, String> copies) implements VolumeRequest {}
 
@@ -45,7 +45,7 @@ public sealed interface VolumeRequest {
     /// @param command if empty, that in the volume's labels
     record Verify(String id, String repository, String command) implements VolumeRequest {}
 
-    /// @param id of the backup
+    /// @param id the id of the backup
     /// @param repository the secret's name; if empty, that in the volume's labels
     /// @param acceptsSize as in [io.panal.core.model.Volume.Run]
     record BackUp(String id, String repository, boolean acceptsSize) implements VolumeRequest {}
@@ -55,7 +55,7 @@ public sealed interface VolumeRequest {
 
     /// Gives its data up, so that its tasks can start on another node.
     ///
-    /// @param epoch the one that the user has seen
+    /// @param epoch the epoch that the user has seen
     record Forget(long epoch) implements VolumeRequest {}
 
     /// Deletes it with its files.

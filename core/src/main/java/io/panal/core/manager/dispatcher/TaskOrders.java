@@ -134,7 +134,7 @@ final class TaskOrders {
         return end.isAfter(now);
     }
 
-    /// In the order of their ids.
+    /// The assignments, in the order of their ids.
     List<Assignment> assignments() {
         return assignments;
     }

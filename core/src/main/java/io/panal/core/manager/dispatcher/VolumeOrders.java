@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 final class VolumeOrders {
     private VolumeOrders() {}
 
-    /// In the order of their keys.
+    /// The orders for volumes, in the order of their keys.
     static List<VolumeOrder> of(Id<Node> node, Orders.Common common) {
         View view = common.view();
         return view.volumesOn(node).stream()

@@ -109,7 +109,7 @@ final class Mesh {
         var _ = update(all, view);
     }
 
-    /// From which this was computed.
+    /// The network from which this was computed.
     Network network() {
         return network;
     }

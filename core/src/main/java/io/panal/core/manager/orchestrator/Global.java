@@ -21,7 +21,7 @@ import java.util.Optional;
 final class Global {
     private Global() {}
 
-    /// @param slots those on `nodes`
+    /// @param slots the slots on `nodes`
     static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.plan();

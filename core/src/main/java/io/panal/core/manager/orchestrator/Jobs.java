@@ -131,7 +131,7 @@ final class Jobs {
     /// Keeps one task on each node that existed when the iteration started. If a node was drained or restarted and
     /// lost its task, it gets another one.
     ///
-    /// @param tasks those on `nodes`
+    /// @param tasks the tasks on `nodes`
     static Plan global(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.plan();

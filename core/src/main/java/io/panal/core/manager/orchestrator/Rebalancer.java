@@ -114,7 +114,7 @@ public final class Rebalancer {
                         turn.put(turn.view().services().require(id).rebalancing(Rebalance.started(moves, turn.now()))));
     }
 
-    /// @param slots all of the service
+    /// @param slots all slots of the service
     static Plan reconcile(Service service, Collection<Slot> slots, Turn turn) {
         if (service.rebalanceUnderWay().isEmpty()) {
             return Plan.NOTHING;

@@ -19,7 +19,7 @@ public final class Revisions {
 
     /// What a request says about getting a spec's image. An empty text keeps what the service has.
     ///
-    /// @param managerDigest as in [Revision]
+    /// @param managerDigest the image's digest, as in [Revision]
     public record Access(String registryAuth, String managerDigest) {
         static final Access UNCHANGED = new Access("", "");
     }

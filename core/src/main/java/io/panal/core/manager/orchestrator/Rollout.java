@@ -23,7 +23,7 @@ final class Rollout {
     /// Slots whose new tasks have started, and whose delay is over, with the time of that start.
     private final NavigableMap<Slot.Key, Instant> settled = new TreeMap<>();
 
-    /// Those of the settled slots that had no running task before the update.
+    /// The settled slots that had no running task before the update.
     private final NavigableSet<Slot.Key> unserved = new TreeSet<>();
 
     /// How many of the settled slots have each time.

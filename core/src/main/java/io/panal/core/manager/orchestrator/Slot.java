@@ -25,7 +25,7 @@ record Slot(Key key, List<Task> tasks, List<Task> wanted) {
 
     /// @param number [Task.Origin#GLOBAL] for a global service
     /// @param node empty for a replicated service
-    /// @param iteration of a job; 0 for other services
+    /// @param iteration the iteration of a job; 0 for other services
     record Key(int number, String node, long iteration) implements Comparable<Key> {
         static Key of(Task task) {
             return task.isGlobal()

@@ -17,7 +17,7 @@ record Demand(double load, Optional<Double> peak, Duration quiet, boolean mayShr
     /// One task fewer must have room to spare, or a load at the border would take it back at once.
     private static final double MARGIN = 0.9;
 
-    /// @param count of an awake service
+    /// @param count the replica count of an awake service
     /// @return empty if the count stays
     Optional<Scaling.Step> step(ScalePolicy policy, long count, Instant now) {
         long up = Math.min(policy.needed(load), policy.max());

@@ -10,7 +10,7 @@ import java.util.List;
 ///
 /// @param step the number of the last point, in [#STEP]s since 1970
 /// @param points the highest values of each step, oldest first
-/// @param load the present one
+/// @param load the present load
 /// @param hold why the count cannot go down now; empty if it can
 public record LoadHistory(long step, List<Point> points, double load, String hold) {
     public static final Duration STEP = Duration.ofSeconds(15);
@@ -32,7 +32,7 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
                 next, List.copyOf(all.subList(Math.max(0, all.size() - STEPS), all.size())), point.load(), why);
     }
 
-    /// The same for a service that has slept since the last point.
+    /// The history of a service that has slept since the last point.
     public LoadHistory asleepUntil(Instant now) {
         return with(Point.ASLEEP, "", now);
     }

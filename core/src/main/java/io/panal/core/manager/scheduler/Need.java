@@ -10,7 +10,7 @@ import java.util.List;
 
 /// The requirements of a revision's tasks for their node.
 ///
-/// @param maxReplicas of the service on one node; 0 for no limit
+/// @param maxReplicas the most tasks of the service on one node; 0 for no limit
 record Need(Revision revision, Reservation reserved, List<Constraint> constraints, long maxReplicas) {
 
     static Need of(Revision revision) {

@@ -40,7 +40,7 @@ final class Spread {
     /// The last resort, so that a condition of all nodes stops no service.
     private final Queue impaired;
 
-    /// @param failures of the revision by node, where there are enough to count
+    /// @param failures the failures of the revision by node, where there are enough to count
     Spread(Need need, View view, Map<Id<Node>, Integer> failures) {
         this.need = need;
         this.view = view;

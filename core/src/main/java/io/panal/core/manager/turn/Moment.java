@@ -6,7 +6,7 @@ import java.time.Instant;
 
 /// A point in the leader's time, and the last jumps of its clock.
 ///
-/// @param now for time stamps
+/// @param now the time for time stamps
 /// @param ahead how far `now` is ahead of the clock, after the clock was set back
 public record Moment(Instant now, Jumps jumps, Duration ahead) {
     /// A moment of a clock that was not set back.

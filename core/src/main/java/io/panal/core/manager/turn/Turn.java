@@ -96,7 +96,7 @@ public final class Turn {
 
     /// Counts a large object like several changes.
     ///
-    /// @param bytes of its data; each whole KiB counts as one change
+    /// @param bytes the size of its data; each whole KiB counts as one change
     public void weigh(long bytes) {
         weight += (int) Math.min(limits.batchChanges(), bytes >> 10);
     }

@@ -40,12 +40,12 @@ public final class MovedTags {
     /// Finds the image that a name means now.
     @FunctionalInterface
     public interface Digests {
-        /// @param registryAuth as in the header `X-Registry-Auth`
+        /// @param registryAuth the credentials as in the header `X-Registry-Auth`
         /// @throws HttpRefusal if there is no such image
         Puller.Resolved resolve(Reference name, String registryAuth) throws IOException;
     }
 
-    /// @param warnings for the client's user
+    /// @param warnings warnings for the client's user
     record Followed(ApiRequest request, List<String> warnings) {}
 
     /// Leaves all other requests unchanged, including invalid ones.

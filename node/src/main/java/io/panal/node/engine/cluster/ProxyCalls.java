@@ -28,7 +28,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// For all nodes together.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /// Of all nodes together, so that a large swarm's answer fits into a manager's memory.
+    /// The limit for all nodes together, so that a large swarm's answer fits into a manager's memory.
     private static final int REQUESTS_MAX = 10_000;
 
     private record Shown(

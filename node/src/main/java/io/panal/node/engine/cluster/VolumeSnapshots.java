@@ -34,7 +34,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     /// In place of an id: the newest one of this swarm, whatever the log records.
     static final String LATEST = "latest";
 
-    /// @param newer one that the log does not know
+    /// @param newer a newer backup that the log does not know
     record Choice(Backup backup, Optional<Backup> newer) {}
 
     /// The secret that the volume's backups go to.

@@ -19,7 +19,7 @@ final class AttachedInput extends OutputStream {
     private final Attachment attachment;
     private Optional<OutputStream> pipe = Optional.empty();
 
-    /// @param container as it was when the client attached
+    /// @param container the container as it was when the client attached
     AttachedInput(Containers containers, Container container, Attachment attachment) {
         this.containers = containers;
         this.container = container;

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The ports of a running container: those that its image or user exposes, and the host's ports that lead to them.
 ///
-/// @param bindings by `port/protocol`, with the host's addresses and the numbers of the last start; empty for a
-///   port that is only exposed
+/// @param bindings the bindings by `port/protocol`, with the host's addresses and the numbers of the last start;
+///     empty for a port that is only exposed
 record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     private static final String ALL = "0.0.0.0";
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Traffic through one interface of a network namespace since its creation.
 ///
 /// @param received bytes, packets, errors, dropped packets
-/// @param sent the same
+/// @param sent the same four numbers for what was sent
 record InterfaceCounters(List<Long> received, List<Long> sent) {
     private static final List<String> WORDS = List.of("bytes", "packets", "errors", "dropped");
     /// The kernel's table has eight numbers for each direction.
@@ -33,7 +33,7 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
         return isHosts ? new TreeMap<>() : read(Files.readAllLines(process.resolve("net/dev")));
     }
 
-    /// @param lines of `/proc/PID/net/dev`: two lines of titles, then `NAME: NUMBER...`
+    /// @param lines the lines of `/proc/PID/net/dev`: two lines of titles, then `NAME: NUMBER...`
     static SortedMap<String, InterfaceCounters> read(List<String> lines) {
         SortedMap<String, InterfaceCounters> found = new TreeMap<>();
         for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {

@@ -122,7 +122,7 @@ public final class RegistryCalls {
 
     /// Reads a name that an image is to get.
     ///
-    /// @param tag as in [#reference(String, String)]
+    /// @param tag the tag, as in [#reference(String, String)]
     /// @throws HttpRefusal if the name has a digest, which only the content can give, or could be taken for an id
     public static Reference newName(String name, String tag) throws HttpRefusal {
         Reference wanted = reference(name, tag);

@@ -39,7 +39,7 @@ public final class DiskUsageCalls {
             new Cache("build-contexts", "source.local", true),
             new Cache("made-images", "regular", false));
 
-    /// @param directory in the data root
+    /// @param directory the directory in the data root
     /// @param type BuildKit's name for such a record
     /// @param isPruned whether `docker builder prune` empties it
     private record Cache(String directory, String type, boolean isPruned) {}

@@ -28,7 +28,7 @@ public record EngineFacts(
     /// @param labels engine labels
     /// @param insecureRegistries hosts and ranges that may use plain HTTP
     /// @param registryMirrors URLs of mirrors of Docker Hub
-    /// @param proxies by the names of their variables, such as `HTTP_PROXY`
+    /// @param proxies the proxies, by the names of their variables, such as `HTTP_PROXY`
     public record Settings(
             Map<String, String> labels,
             List<String> insecureRegistries,

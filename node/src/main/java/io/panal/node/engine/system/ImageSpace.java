@@ -11,7 +11,7 @@ import java.util.Set;
 
 /// What images take on the disk. Each layer is there twice: as the blob that was pulled or built, and unpacked.
 ///
-/// @param bytes of all images, the swarm's registry and incomplete pulls together
+/// @param bytes the size of all images, the swarm's registry and incomplete pulls together
 /// @param parts sizes of each image's parts, by the image's id
 /// @param users how many images contain a part
 record ImageSpace(long bytes, Map<String, Map<String, Long>> parts, Map<String, Integer> users) {
