@@ -15,8 +15,8 @@ export const authorization = () => ({ Authorization: 'Bearer ' + token() });
 
 /** An error's text without what opens a session or a swarm: errors are shown on projectors, and sent as screenshots. @param {string} text */
 export function withoutKeys(text) {
-    const own = location.pathname.match(/^\/s\/([\w-]{16,})/)?.[1];
-    return (own ? text.replaceAll(own, '…') : text).replace(/(\/sessions\/|\/s\/|\bsession |token=|SWMTKN-|SWMKEY-)[\w+=-]{20,}/g, '$1…');
+    const sessionId = location.pathname.match(/^\/s\/([\w-]{16,})/)?.[1];
+    return (sessionId ? text.replaceAll(sessionId, '…') : text).replace(/(\/sessions\/|\/s\/|\bsession |token=|SWMTKN-|SWMKEY-)[\w+=-]{20,}/g, '$1…');
 }
 
 /** An answer that is an error; `status` is 0 when the server was not reached. */

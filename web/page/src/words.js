@@ -45,4 +45,4 @@ export function say(key, values = {}) {
 }
 
 /** The reader's own of two texts, for those that the server sends. @param {Texts} texts */
-export const own = (texts) => texts[language.value] || texts.en;
+export const localized = (texts) => texts[language.value] || texts.en;

@@ -1,12 +1,12 @@
 // The class's progress as a file. It has no keys of sessions.
-import { language, own, say } from '../words.js';
+import { language, localized, say } from '../words.js';
 import { csv } from './csv.js';
 
 /** The title and the number of steps of a session's lesson. @param {Session} session @param {LessonSummary[]} lessons */
 export function courseOf({ lesson }, lessons) {
     if (!lesson) return { title: '', steps: 0 };
     const known = lessons.find((each) => each.name === lesson.name);
-    return known ? { title: own(known.title), steps: known.steps } : { title: lesson.name, steps: Math.max(lesson.step, ...lesson.passed) + 1 };
+    return known ? { title: localized(known.title), steps: known.steps } : { title: lesson.name, steps: Math.max(lesson.step, ...lesson.passed) + 1 };
 }
 
 /** @param {{ step: number, passed: boolean }} check */

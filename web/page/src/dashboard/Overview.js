@@ -41,8 +41,8 @@ function Troubles({ cluster }) {
     const isWhole = useSignal(false);
     const { picture, live } = cluster;
     const { value, failure } = cluster.problems;
-    const own = () => troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
-    const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES) : value ? own() : [];
+    const troubleCards = () => troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
+    const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES) : value ? troubleCards() : [];
     if (cards.length) {
         const hidden = isWhole.value ? 0 : cards.length - FIRST_TROUBLES;
         return html`<${Section} title=${say('dashboard.needsYou')} note=${cards.length}>

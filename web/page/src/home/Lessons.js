@@ -5,7 +5,7 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { own, say } from '../words.js';
+import { localized, say } from '../words.js';
 
 /** @param {{ busy: string, onBegin: (beginning: import('./Home.js').Beginning) => void }} given */
 export function Lessons({ busy, onBegin }) {
@@ -22,10 +22,10 @@ export function Lessons({ busy, onBegin }) {
                     <button type="button" class="card choice" disabled=${busy} onClick=${() => onBegin({ lesson: lesson.name })}>
                         <span class="row">
                             ${busy === lesson.name ? html`<span class="spinner" />` : html`<${Icon} name="book" />`}
-                            <strong class="grow">${own(lesson.title)}</strong>
+                            <strong class="grow">${localized(lesson.title)}</strong>
                             <span class="soft">${say('home.steps', { steps: lesson.steps })}</span>
                         </span>
-                        <span class="soft">${own(lesson.description)}</span>
+                        <span class="soft">${localized(lesson.description)}</span>
                     </button>
                 </li>`,
             )}

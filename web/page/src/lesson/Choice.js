@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { own, say } from '../words.js';
+import { localized, say } from '../words.js';
 
 /** @param {{ onChoose: (lesson: LessonSummary) => void }} given */
 export function Choice({ onChoose }) {
@@ -17,8 +17,8 @@ export function Choice({ onChoose }) {
             ${lessons.map(
                 (lesson) => html`<li key=${lesson.name}>
                     <button type="button" class="card" disabled=${Boolean(lesson.problem)} onClick=${() => onChoose(lesson)}>
-                        <strong>${own(lesson.title)}</strong>
-                        <span>${lesson.problem ? say('lesson.broken', { problem: lesson.problem }) : own(lesson.description)}</span>
+                        <strong>${localized(lesson.title)}</strong>
+                        <span>${lesson.problem ? say('lesson.broken', { problem: lesson.problem }) : localized(lesson.description)}</span>
                         ${!lesson.problem && html`<small>${say('lesson.steps', { steps: lesson.steps })}</small>`}
                     </button>
                 </li>`,

@@ -8,7 +8,7 @@ import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { language, own, say } from '../words.js';
+import { language, localized, say } from '../words.js';
 import { Choice } from './Choice.js';
 import { Text } from './Text.js';
 
@@ -107,7 +107,7 @@ export function Lesson({ session, live, run }) {
             /** @type {[string, string][]} */
             const options = [['new', say('lesson.machines.new')], ['these', say('lesson.machines.these')]];
             const given = await question({
-                title: say('lesson.machines', { title: own(lesson.title) }),
+                title: say('lesson.machines', { title: localized(lesson.title) }),
                 text: say('lesson.machines.text'),
                 action: say('lesson.begin'),
                 fields: [{ name: 'machines', label: say('lesson.machines.which'), options }],

@@ -31,7 +31,7 @@ export function Services({ view }) {
         const isUsual = !kind || kind === 'good';
         const images = versions(service, tasks.get(service.id) ?? []);
         const name = shortName(service);
-        const own = ownStart(name, shared.get(name) ?? 0);
+        const split = ownStart(name, shared.get(name) ?? 0);
         return html`<li key=${service.id}>
             <button
                 type="button"
@@ -41,7 +41,7 @@ export function Services({ view }) {
                 onClick=${() => view.choose('service', service.id)}
             >
                 <i class="swatch" />
-                <span class="service-name"><span class="clip">${name.slice(0, own)}</span><span class="clip">${name.slice(own)}</span></span>
+                <span class="service-name"><span class="clip">${name.slice(0, split)}</span><span class="clip">${name.slice(split)}</span></span>
                 <span class=${'service-count ' + (isUsual ? '' : kind)}>${service.mode.endsWith('job') ? condition : `${service.running}/${service.wanted}`}</span>
                 <span class="service-more">
                     ${images.length > 1 && images.map(([image, count]) => html`<span class=${image === service.image ? '' : 'old'}>${tagOf(image)} × ${count}</span>`)}

@@ -43,9 +43,9 @@ export function cut(name, fits, { shared = 0, end = '' } = {}) {
     const plain = greatest(name.length, (count) => fits(start(name, count)));
     if (plain > shared || !shared) return plain || end ? start(name, plain) : '';
     for (const from of [ownStart(name, shared), Math.min(shared, name.length - 1)]) {
-        const own = '…' + name.slice(from);
-        if (fits(own + end)) return name.slice(0, greatest(from, (count) => fits(name.slice(0, count) + own + end))) + own + end;
+        const tail = '…' + name.slice(from);
+        if (fits(tail + end)) return name.slice(0, greatest(from, (count) => fits(name.slice(0, count) + tail + end))) + tail + end;
     }
-    const own = '…' + name.slice(shared);
-    return start(own, greatest(own.length, (count) => fits(start(own, count)))).replace('……', '…');
+    const tail = '…' + name.slice(shared);
+    return start(tail, greatest(tail.length, (count) => fits(start(tail, count)))).replace('……', '…');
 }

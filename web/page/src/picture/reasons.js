@@ -1,5 +1,5 @@
 // Why a task waits or failed: the cluster says it in English, and the page in the reader's language.
-import { language, own } from '../words.js';
+import { language, localized } from '../words.js';
 
 /**
  * What the scheduler, the updater and the agents say. `{}` stands for a name or a number, and `$1` for the first of
@@ -128,6 +128,6 @@ export function reasonOf(text) {
 
 /** An event's text; that of a failed task or of lost managers ends with a reason. @param {ClusterEvent} event */
 export function eventText(event) {
-    const text = own(event.text);
+    const text = localized(event.text);
     return event.kind === 'task' || event.kind === 'leader' ? text.replace(/: (.+)/s, (_, reason) => ': ' + reasonOf(reason)) : text;
 }

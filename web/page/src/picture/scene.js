@@ -180,10 +180,10 @@ function placed(nodes, { boxes, stacks }, look, width) {
     const scene = { columns: [], boxes: [], captions: [], look, width, height: 0, lane: null };
     let y = 0;
     for (let from = 0; from < nodes.length; from += across) {
-        const row = nodes.slice(from, from + across).map((node, at) => ({ node, x: at * (column + GAP), own: boxes.get(node.id) ?? [] }));
-        const heights = row.map(({ own, x }) => fill(scene, own, stacks, { x: x + EDGE, y: y + look.head, width: inner, column: inner }));
+        const row = nodes.slice(from, from + across).map((node, at) => ({ node, x: at * (column + GAP), taskBoxes: boxes.get(node.id) ?? [] }));
+        const heights = row.map(({ taskBoxes, x }) => fill(scene, taskBoxes, stacks, { x: x + EDGE, y: y + look.head, width: inner, column: inner }));
         const height = look.head + Math.max(...heights) + EDGE;
-        for (const { node, x, own } of row) scene.columns.push({ node, shared: shared.get(node.name) ?? 0, tasks: own.length, x, y, width: column, height });
+        for (const { node, x, taskBoxes } of row) scene.columns.push({ node, shared: shared.get(node.name) ?? 0, tasks: taskBoxes.length, x, y, width: column, height });
         y += height + GAP;
     }
     const waiting = boxes.get('');

@@ -24,8 +24,8 @@ const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${no
 
 /** A service's routes with their states; false if it has none. @param {Cluster} cluster @param {string} service its name */
 export function useRoutesOf(cluster, service) {
-    const own = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
-    return own.length > 0 && own.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
+    const ofService = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
+    return ofService.length > 0 && ofService.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
 }
 
 /** @param {Route} route */

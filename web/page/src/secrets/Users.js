@@ -36,8 +36,8 @@ export function Users({ cluster, kind, store, versions, onChanged }) {
     const tasks = useAnswer(isRotated ? `${engineOf(scope)}/tasks?filters=${encodeURIComponent(JSON.stringify({ service: ids }))}` : null, [changes.join()], 5000);
     const rows = users.map((user) => {
         const service = picture.services.get(user.id);
-        const own = tasks.value?.filter((task) => task.ServiceID === user.id && !ENDED.includes(task.Status.State)) ?? [];
-        const running = own.flatMap((task) => usesIn(kind, task.Spec, store.all).map((use) => use.name)).filter((name) => names.includes(name));
+        const liveTasks = tasks.value?.filter((task) => task.ServiceID === user.id && !ENDED.includes(task.Status.State)) ?? [];
+        const running = liveTasks.flatMap((task) => usesIn(kind, task.Spec, store.all).map((use) => use.name)).filter((name) => names.includes(name));
         return { ...user, service, progress: progressOf(user.uses.map((use) => use.name), running, names[0], service) };
     });
     const named = (/** @type {string[]} */ ...progresses) => rows.filter((row) => progresses.includes(row.progress)).map((row) => row.name).join(', ');

@@ -3,12 +3,12 @@ import { computed, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { attempt } from '../parts/toasts.js';
 import { ask } from '../server.js';
-import { own } from '../words.js';
+import { localized } from '../words.js';
 
 const known = signal(/** @type {Template[] | null} */ (null));
 
 /** With their titles in the reader's language as `text`; none until they have come. */
-const templates = computed(() => (known.value ?? []).map((each) => ({ ...each, text: own(each.title) || each.name })));
+const templates = computed(() => (known.value ?? []).map((each) => ({ ...each, text: localized(each.title) || each.name })));
 
 /** Asks anew: one was added or removed. */
 export async function refreshTemplates() {

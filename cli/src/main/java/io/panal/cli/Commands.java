@@ -43,7 +43,7 @@ final class Commands implements Subcommand.Lookup {
 
     @Override
     public Optional<Subcommand> find(String name) {
-        Subcommand own = switch (name) {
+        Subcommand subcommand = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).answer();
             case "alert" -> AlertCommands.group();
@@ -65,8 +65,8 @@ final class Commands implements Subcommand.Lookup {
             case "version" -> VersionCommand.command();
             default -> null;
         };
-        if (own != null) {
-            return Optional.of(own);
+        if (subcommand != null) {
+            return Optional.of(subcommand);
         }
         for (Subcommand command : outside) {
             if (command.name().equals(name)) {

@@ -120,9 +120,9 @@ public final class HttpServer implements Closeable {
 
     /// Listens on TCP with TLS for a handler that judges [Exchange#certificate] itself. A second call only
     /// replaces the server's certificate.
-    public void listenForAnyKey(InetSocketAddress address, TlsContexts.CertifiedKey own) throws IOException {
+    public void listenForAnyKey(InetSocketAddress address, TlsContexts.CertifiedKey serverKey) throws IOException {
         boolean isFirst = renewable.isEmpty();
-        renewable = Optional.of(Tls.contextForAnyKey(own));
+        renewable = Optional.of(Tls.contextForAnyKey(serverKey));
         if (isFirst) {
             ClientLimits affordable = limits.affordable();
             var _ = bind(

@@ -39,8 +39,8 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
 
     /// Takes any client's certificate, or none. It names no issuers, because the docker client would withhold its
     /// own.
-    static SslContext contextForAnyKey(TlsContexts.CertifiedKey own) throws IOException {
-        return context(TlsContexts.keys(List.of(own)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
+    static SslContext contextForAnyKey(TlsContexts.CertifiedKey serverKey) throws IOException {
+        return context(TlsContexts.keys(List.of(serverKey)), TlsContexts.trustingAnyone(), ClientAuth.OPTIONAL);
     }
 
     private static SslContext context(KeyManager keys, List<X509Certificate> authorities) {

@@ -43,12 +43,12 @@ class MemoryBudgetTest {
             Handler handler = exchange -> exchange.respond(
                     200, "", exchange.path().equals("/read") ? exchange.bodyBytes() : new byte[32 << 10]);
             var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            TlsTest.Signed own = TlsTest.signed("server", Optional.empty());
+            TlsTest.Signed serverKey = TlsTest.signed("server", Optional.empty());
             try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of());
                     var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
                 IO.println(http.listenTcp(any).getPort());
                 for (HttpServer each : List.of(http, engine)) {
-                    IO.println(each.listenTls(any, own.keys().getPrivate(), own.certificate())
+                    IO.println(each.listenTls(any, serverKey.keys().getPrivate(), serverKey.certificate())
                             .getPort());
                 }
                 int _ = System.in.read();

@@ -59,11 +59,11 @@ class TlsTest {
     @BeforeEach
     void start() throws Exception {
         authority = signed("authority", Optional.empty());
-        Signed own = signed("server", Optional.of(authority));
+        Signed serverKey = signed("server", Optional.of(authority));
         var tls = new Tls(
                 Optional.of(pem("ca.pem", "CERTIFICATE", authority.certificate().getEncoded())),
-                pem("server.pem", "CERTIFICATE", own.certificate().getEncoded()),
-                pem("key.pem", "PRIVATE KEY", own.keys().getPrivate().getEncoded()));
+                pem("server.pem", "CERTIFICATE", serverKey.certificate().getEncoded()),
+                pem("key.pem", "PRIVATE KEY", serverKey.keys().getPrivate().getEncoded()));
         var router = new Router(Router::notFound)
                 .on("GET", "/hello", call -> call.exchange().respond(200, "text/plain", "hello".getBytes(UTF_8)))
                 .on("POST", "/attach", call -> {
@@ -88,7 +88,8 @@ class TlsTest {
         KeyPair signing = issuer.map(Signed::keys).orElse(keys);
         Instant now = Instant.now();
         var builder = new JcaX509v3CertificateBuilder(
-                issuer.map(own -> own.certificate().getSubjectX500Principal()).orElse(new X500Principal("CN=" + name)),
+                issuer.map(signer -> signer.certificate().getSubjectX500Principal())
+                        .orElse(new X500Principal("CN=" + name)),
                 BigInteger.valueOf(now.toEpochMilli()),
                 Date.from(now.minus(Duration.ofHours(1))),
                 Date.from(now.plus(Duration.ofHours(1))),
@@ -107,7 +108,7 @@ class TlsTest {
         return Files.writeString(folder.resolve(file), text.toString());
     }
 
-    private SSLSocket connect(Optional<Signed> own) throws Exception {
+    private SSLSocket connect(Optional<Signed> clientKey) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry("ca", authority.certificate());
@@ -115,9 +116,9 @@ class TlsTest {
         trust.init(trusted);
         KeyStore keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);
-        if (own.isPresent()) {
-            keys.setKeyEntry("own", own.get().keys().getPrivate(), NO_PASSWORD, new X509Certificate[] {
-                own.get().certificate()
+        if (clientKey.isPresent()) {
+            keys.setKeyEntry("own", clientKey.get().keys().getPrivate(), NO_PASSWORD, new X509Certificate[] {
+                clientKey.get().certificate()
             });
         }
         KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
@@ -142,8 +143,8 @@ class TlsTest {
     @Test
     void aClientWithoutATrustedCertificateIsRefused() throws Exception {
         Signed stranger = signed("stranger", Optional.of(signed("other authority", Optional.empty())));
-        for (Optional<Signed> own : List.of(Optional.<Signed>empty(), Optional.of(stranger))) {
-            try (SSLSocket socket = connect(own)) {
+        for (Optional<Signed> clientKey : List.of(Optional.<Signed>empty(), Optional.of(stranger))) {
+            try (SSLSocket socket = connect(clientKey)) {
                 assertThatThrownBy(() -> {
                             socket.getOutputStream().write("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));
                             if (socket.getInputStream().read() < 0) {

@@ -95,11 +95,11 @@ final class MachineCreation {
         progress.report(plan.name(), "Running pre-create checks...");
         Requirements.check(storage, plan);
         storage.prepare();
-        return Exclusive.hold(locks.own(plan.name()), own -> {
-            var machine = registered(plan, own);
+        return Exclusive.hold(locks.ofMachine(plan.name()), lock -> {
+            var machine = registered(plan, lock);
             registered.run();
             progress.report(plan.name(), "Creating machine...");
-            var answer = setUp(machine, own, progress);
+            var answer = setUp(machine, lock, progress);
             // From here on the machine runs, and stays even if this command fails.
             var completed = machine.completed();
             storage.save(completed);
@@ -109,7 +109,7 @@ final class MachineCreation {
         });
     }
 
-    private MachineHost.Answer setUp(Machine machine, Exclusive own, StepProgress progress) throws IOException {
+    private MachineHost.Answer setUp(Machine machine, Exclusive lock, StepProgress progress) throws IOException {
         var name = machine.name();
         try {
             certify(machine);
@@ -117,17 +117,17 @@ final class MachineCreation {
             progress.report(name, "Checking connection to Docker...");
             return answer;
         } catch (IOException | RuntimeException failure) {
-            removal.forget(name, own);
+            removal.forget(name, lock);
             throw failure;
         }
     }
 
-    private Machine registered(MachinePlan plan, Exclusive own) throws IOException {
+    private Machine registered(MachinePlan plan, Exclusive lock) throws IOException {
         try {
             return register(plan);
         } catch (IOException | RuntimeException failure) {
             if (!storage.names().contains(plan.name())) {
-                own.lastUse();
+                lock.lastUse();
                 removal.dropWhatNobodyUses();
             }
             throw failure;

@@ -25,11 +25,11 @@ final class Removal {
         this.storage = storage;
     }
 
-    /// @param own the machine's lock, which is removed too
-    void forget(MachineName name, Exclusive own) throws IOException {
+    /// @param lock the machine's lock, which is removed too
+    void forget(MachineName name, Exclusive lock) throws IOException {
         deleteVirtual(name);
         new LocalHost(site, name, storage.folder(name)).delete();
-        own.lastUse();
+        lock.lastUse();
         dropWhatNobodyUses();
     }
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /// The lock files of a storage. Take a machine's own lock before the shared one.
 record StorageLocks(MachineSite site) {
     /// Held while a command changes one machine.
-    Path own(MachineName name) {
+    Path ofMachine(MachineName name) {
         return site.runDirectory().resolve("locks").resolve(name.text());
     }
 

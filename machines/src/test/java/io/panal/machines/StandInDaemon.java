@@ -69,12 +69,12 @@ public final class StandInDaemon {
         trusted.setCertificateEntry("ca", certificate(authority));
         var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
-        var own = KeyStore.getInstance("PKCS12");
-        own.load(null, null);
+        var keyStore = KeyStore.getInstance("PKCS12");
+        keyStore.load(null, null);
         var secret = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes(key)));
-        own.setKeyEntry("server", secret, new char[0], new Certificate[] {certificate(certificate)});
+        keyStore.setKeyEntry("server", secret, new char[0], new Certificate[] {certificate(certificate)});
         var keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(own, new char[0]);
+        keys.init(keyStore, new char[0]);
         var context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return context;

@@ -433,7 +433,7 @@ public final class Daemon {
     private Opened open(AtomicReference<Optional<SwarmNode>> swarm, ContainerWatch watch)
             throws IOException, InterruptedException {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Place.own(
+            Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Place.ofHost(
                     options.directories().run(),
                     options.containers().resolvers(),
                     options.networks().pools(),

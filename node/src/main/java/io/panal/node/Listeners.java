@@ -41,11 +41,11 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
     /// Checks that this process answers a request, on its first unix socket, because it has no client certificate
     /// for the others.
     static boolean isAnswering(DaemonOptions.Sockets sockets) {
-        Optional<Path> own = socket(sockets);
-        if (own.isEmpty()) {
+        Optional<Path> socket = socket(sockets);
+        if (socket.isEmpty()) {
             return true;
         }
-        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(own.get()))) {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket.get()))) {
             var _ = channel.write(ByteBuffer.wrap(PING.getBytes(StandardCharsets.US_ASCII)));
             return channel.read(ByteBuffer.allocate(1)) > 0;
         } catch (IOException silent) {

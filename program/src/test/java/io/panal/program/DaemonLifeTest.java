@@ -297,7 +297,7 @@ class DaemonLifeTest {
     }
 
     @Test
-    void aLastingThreadThatThrowsEndsTheDaemon(@TempDir Path own) throws Exception {
+    void aLastingThreadThatThrowsEndsTheDaemon(@TempDir Path directory) throws Exception {
         List<String> java = List.of(
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1",
@@ -305,7 +305,7 @@ class DaemonLifeTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 ThrowingDaemon.class.getName());
-        try (var daemon = new DaemonProcess(own, Map.of(), java, List.of())) {
+        try (var daemon = new DaemonProcess(directory, Map.of(), java, List.of())) {
             assertThat(DaemonProcess.holds(() -> daemon.docker("ps").startsWith("CONTAINER")))
                     .as(daemon.logged())
                     .isTrue();

@@ -173,9 +173,9 @@ public final class DaemonProcess implements AutoCloseable {
         kill(process.toHandle());
         Path pid = place.resolve("run/containerd/containerd.pid");
         if (Files.exists(pid)) {
-            String own = execRoot + "/containerd";
+            String containerd = execRoot + "/containerd";
             ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
-                    .filter(found -> found.info().commandLine().orElse("").contains(own))
+                    .filter(found -> found.info().commandLine().orElse("").contains(containerd))
                     .ifPresent(DaemonProcess::kill);
         }
     }

@@ -188,9 +188,9 @@ class LauncherTest {
                 .as("an installed Panal")
                 .endsWith(" image");
 
-        Process own = launch("image", "--arch");
-        assertThat(own.getErrorStream()).asString(StandardCharsets.UTF_8).contains("panal image", "playground");
-        assertThat(own.waitFor()).isOne();
+        Process process = launch("image", "--arch");
+        assertThat(process.getErrorStream()).asString(StandardCharsets.UTF_8).contains("panal image", "playground");
+        assertThat(process.waitFor()).isOne();
     }
 
     @Test

@@ -72,8 +72,8 @@ final class EndpointInvariants {
     private static List<Task> owners(Id<Network> network, String ip, View view) {
         return view.tasksIn(network).stream()
                 .filter(task -> task.networksAttachments().stream()
-                        .filter(own -> own.network().equals(network))
-                        .flatMap(own -> own.addresses().stream())
+                        .filter(attachment -> attachment.network().equals(network))
+                        .flatMap(attachment -> attachment.addresses().stream())
                         .anyMatch(address -> address.startsWith(ip + "/")))
                 .toList();
     }

@@ -46,7 +46,7 @@ final class ExtensionInvariants {
                 .map(spec -> spec.mode() instanceof Mode.Replicated replicated ? replicated.count() : 1L)
                 .orElse(Long.MAX_VALUE);
         return service.stream()
-                        .flatMap(own -> view.tasksOf(own.id()).stream())
+                        .flatMap(parent -> view.tasksOf(parent.id()).stream())
                         .filter(task -> meets(task.status(), condition))
                         .count()
                 >= wanted;

@@ -60,14 +60,14 @@ final class Invariants {
         Map<Id<Network>, Set<Long>> owned = new TreeMap<>();
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
-                task.networksAttachments().forEach(own -> own(own, owned));
+                task.networksAttachments().forEach(attachment -> claim(attachment, owned));
             }
         }
-        view.nodes().all().forEach(node -> node.attachments().forEach(own -> own(own, owned)));
-        view.guests().all().forEach(guest -> own(guest.attachment(), owned));
+        view.nodes().all().forEach(node -> node.attachments().forEach(attachment -> claim(attachment, owned)));
+        view.guests().all().forEach(guest -> claim(guest.attachment(), owned));
         for (Service service : view.services().all()) {
             for (Service.VirtualIp vip : service.endpoint().virtualIps()) {
-                own(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
+                claim(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
             }
         }
         for (Network network : view.networks().all()) {
@@ -81,7 +81,7 @@ final class Invariants {
         }
     }
 
-    private static void own(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
+    private static void claim(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
         for (String text : attachment.addresses()) {
             long address = Ipv4Addresses.number(text);
             if (address != Ipv4Addresses.NOTHING) {
@@ -95,11 +95,12 @@ final class Invariants {
     private static void everyLeaseHasALivingOwner(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
-                task.networksAttachments().forEach(own -> leasedIn(own.network(), "task " + task.id(), view));
+                task.networksAttachments()
+                        .forEach(attachment -> leasedIn(attachment.network(), "task " + task.id(), view));
             }
         }
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(own -> leasedIn(own.network(), "node " + node.hostname(), view));
+            node.attachments().forEach(attachment -> leasedIn(attachment.network(), "node " + node.hostname(), view));
         }
         for (Guest guest : view.guests().all()) {
             leasedIn(guest.network(), "container " + guest.container(), view);
@@ -171,13 +172,13 @@ final class Invariants {
         boolean isGiven = now.status().state() == TaskState.ASSIGNED
                 && then.filter(Task::isAssigned).isEmpty();
         Optional<Node> node = now.nodeId().flatMap(after.nodes()::find);
-        boolean isActive = node.filter(own -> own.spec().availability() == Node.Availability.ACTIVE)
+        boolean isActive = node.filter(assignee -> assignee.spec().availability() == Node.Availability.ACTIVE)
                 .isPresent();
         if (isGiven && !isActive) {
             throw new InvariantViolation("only an active node is given tasks: task %s is given to %s"
                     .formatted(
                             now.id(),
-                            node.map(own -> own.spec().availability() + " " + own.hostname())
+                            node.map(assignee -> assignee.spec().availability() + " " + assignee.hostname())
                                     .orElse("none")));
         }
     }
@@ -204,12 +205,12 @@ final class Invariants {
         TreeSet<String> given = new TreeSet<>();
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
-                task.networksAttachments().forEach(own -> giveAddresses(own, given));
+                task.networksAttachments().forEach(attachment -> giveAddresses(attachment, given));
             }
         }
         view.guests().all().forEach(guest -> giveAddresses(guest.attachment(), given));
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(own -> giveAddresses(own, given));
+            node.attachments().forEach(attachment -> giveAddresses(attachment, given));
         }
         for (Service service : view.services().all()) {
             for (Service.VirtualIp address : service.endpoint().virtualIps()) {
@@ -219,10 +220,10 @@ final class Invariants {
             }
         }
         for (Network network : view.networks().all()) {
-            network.allocation().ifPresent(own -> {
-                give("VXLAN id", "vxlan " + own.vxlanId(), given);
+            network.allocation().ifPresent(allocation -> {
+                give("VXLAN id", "vxlan " + allocation.vxlanId(), given);
                 if (!network.departing()) {
-                    own.subnets().forEach(subnet -> give("subnet", subnet.subnet(), given));
+                    allocation.subnets().forEach(subnet -> give("subnet", subnet.subnet(), given));
                 }
             });
         }

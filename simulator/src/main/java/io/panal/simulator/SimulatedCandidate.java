@@ -148,9 +148,9 @@ final class SimulatedCandidate {
     private void probe(Id<Node> node) {
         Optional<SimulatedMachine> host =
                 all.of(node).map(other -> other.manager().machine());
-        SimulatedMachine own = replica.manager().machine();
+        SimulatedMachine machine = replica.manager().machine();
         boolean isCarried = host.filter(other ->
-                        all.network().delivers(own, other) && all.network().delivers(other, own))
+                        all.network().delivers(machine, other) && all.network().delivers(other, machine))
                 .isPresent();
         Candidacy.Answer answer = !isCarried
                 ? Candidacy.Answer.SILENT

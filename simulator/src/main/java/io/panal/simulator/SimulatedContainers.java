@@ -83,8 +83,13 @@ final class SimulatedContainers {
     /// What a new daemon finds.
     List<AgentEvent.FoundTask> found() {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
-        containers.forEach((task, own) -> found.add(
-                new AgentEvent.FoundTask(task, own.id(), own.condition(), own.pid(), own.exitCode(), own.ports())));
+        containers.forEach((task, container) -> found.add(new AgentEvent.FoundTask(
+                task,
+                container.id(),
+                container.condition(),
+                container.pid(),
+                container.exitCode(),
+                container.ports())));
         return found;
     }
 
@@ -105,7 +110,8 @@ final class SimulatedContainers {
     void losePower() {
         containers.keySet().forEach(volumes::ended);
         kernel = NetworkOrders.NONE;
-        containers.replaceAll((_, own) -> own.isRunning() ? own.in(Condition.EXITED, 0, POWER_LOST) : own);
+        containers.replaceAll(
+                (_, container) -> container.isRunning() ? container.in(Condition.EXITED, 0, POWER_LOST) : container);
     }
 
     /// A container's process ends unexpectedly.
@@ -114,9 +120,9 @@ final class SimulatedContainers {
     }
 
     private void exit(Id<Task> task, int code) {
-        Container own = containers.get(task);
-        if (own != null && own.isRunning()) {
-            containers.put(task, own.in(Condition.EXITED, 0, code));
+        Container container = containers.get(task);
+        if (container != null && container.isRunning()) {
+            containers.put(task, container.in(Condition.EXITED, 0, code));
             volumes.ended(task);
             tell(new AgentEvent.Exited(task, code));
         }
@@ -200,12 +206,12 @@ final class SimulatedContainers {
     }
 
     private void start(Id<Task> task) {
-        Container own = containers.get(task);
-        if (own == null) {
+        Container container = containers.get(task);
+        if (container == null) {
             tell(new AgentEvent.Failed(task, "No such container: " + task));
             return;
         }
-        Optional<String> refusal = volumes.refusal(own.order());
+        Optional<String> refusal = volumes.refusal(container.order());
         if (refusal.isPresent()) {
             tell(new AgentEvent.Failed(task, refusal.get()));
             return;
@@ -213,32 +219,32 @@ final class SimulatedContainers {
         if (!started.add(task)) {
             throw new InvariantViolation("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
-        volumes.started(own.order());
+        volumes.started(container.order());
         pids++;
-        Optional<ImageBehaviour.Fate.Checked> health = images.healthOf(own.image());
-        containers.put(task, own.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
+        Optional<ImageBehaviour.Fate.Checked> health = images.healthOf(container.image());
+        containers.put(task, container.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
         tell(health.isPresent() ? new AgentEvent.Warming(task, pids) : new AgentEvent.Started(task, pids));
         health.ifPresent(check -> {
             check.well().ifPresent(after -> world.after(after, () -> find(task, Condition.RUNNING)));
             check.ill().ifPresent(after -> world.after(after, () -> find(task, Condition.UNHEALTHY)));
         });
-        images.exitOf(own.image()).ifPresent(end -> world.after(end.after(), () -> exit(task, end.code())));
+        images.exitOf(container.image()).ifPresent(end -> world.after(end.after(), () -> exit(task, end.code())));
     }
 
     /// A health check succeeds or fails.
     private void find(Id<Task> task, Condition found) {
-        Container own = containers.get(task);
-        if (own != null && own.isRunning() && own.condition() != found) {
-            containers.put(task, own.in(found, own.pid(), 0));
+        Container container = containers.get(task);
+        if (container != null && container.isRunning() && container.condition() != found) {
+            containers.put(task, container.in(found, container.pid(), 0));
             tell(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
         }
     }
 
     private void stop(Id<Task> task) {
-        Container own = containers.get(task);
-        if (own == null) {
+        Container container = containers.get(task);
+        if (container == null) {
             tell(new AgentEvent.Exited(task, KILLED));
-        } else if (own.isRunning()) {
+        } else if (container.isRunning()) {
             exit(task, 0);
         }
     }

@@ -96,7 +96,7 @@ final class SimulatedEngine implements EngineTransport {
 
     private Map<String, Object> info() {
         Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
-        Map<String, Object> own = new TreeMap<>(Map.of(
+        Map<String, Object> swarmInfo = new TreeMap<>(Map.of(
                 "NodeID",
                 machine.id().value(),
                 "NodeAddr",
@@ -106,8 +106,8 @@ final class SimulatedEngine implements EngineTransport {
                 "ControlAvailable",
                 manager.isPresent()));
         manager.flatMap(each -> each.view().cluster())
-                .ifPresent(cluster -> own.put("Cluster", ApiJson.cluster(cluster)));
-        return Map.of("Name", machine.name(), "Swarm", own);
+                .ifPresent(cluster -> swarmInfo.put("Cluster", ApiJson.cluster(cluster)));
+        return Map.of("Name", machine.name(), "Swarm", swarmInfo);
     }
 
     /// The digest from the image's registry.

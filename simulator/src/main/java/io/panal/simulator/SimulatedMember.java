@@ -130,7 +130,7 @@ final class SimulatedMember {
     private NodeFacts facts() {
         Optional<Replica> open = log().filter(Replica::isOpen);
         Optional<Cluster> cluster = open.flatMap(_ -> manager.view().cluster());
-        isLocked = cluster.map(own -> own.unlockKey().isPresent()).orElse(isLocked);
+        isLocked = cluster.map(stored -> stored.unlockKey().isPresent()).orElse(isLocked);
         return new NodeFacts(
                 orders,
                 0,
@@ -141,7 +141,7 @@ final class SimulatedMember {
                         saysManager,
                         false,
                         log().isPresent(),
-                        log().map(own -> new Membership.LogId(own.id().toString(), 1)),
+                        log().map(replica -> new Membership.LogId(replica.id().toString(), 1)),
                         hasRoom),
                 open.map(SimulatedMember::condition).orElse(whileStopped));
     }
@@ -297,17 +297,17 @@ final class SimulatedMember {
                     boolean isAdmitted = found.isPresent() && leads && roleAt(leader) == Node.Role.MANAGER;
                     reply.accept(
                             isAdmitted
-                                    ? found.map(own -> new Introduction(
-                                            own.members(), own.sealing().keys()))
+                                    ? found.map(replica -> new Introduction(
+                                            replica.members(), replica.sealing().keys()))
                                     : Optional.empty());
                 }),
                 ended,
                 told);
     }
 
-    private void askForVote(Replica own, Consumer<Boolean> ended) {
+    private void askForVote(Replica joiner, Consumer<Boolean> ended) {
         var offer = new ManagerEvent.MemberOffered(
-                machine.id(), own.id().toString(), own.sealing().keys().newest());
+                machine.id(), joiner.id().toString(), joiner.sealing().keys().newest());
         ask(
                 (leader, reply) -> {
                     if (leader.view()

@@ -299,7 +299,7 @@ public final class SimulatedSwarm {
                 // failed.
                 && replicas.committedMembers().stream()
                         .allMatch(member -> replicas.of(member.node())
-                                .filter(own -> own.members().equals(replicas.committedMembers()))
+                                .filter(replica -> replica.members().equals(replicas.committedMembers()))
                                 .isPresent())
                 && members.stream().filter(SimulatedMember::hasVote).count()
                         == replicas.committedMembers().size()

@@ -111,12 +111,13 @@ final class SimulatedVolumes {
     private void write(Assignment task) {
         if (running.containsKey(task.task())) {
             for (Assignment.Claim claim : task.volumes()) {
-                Copy own = copy(claim.name())
+                Copy copy = copy(claim.name())
                         .orElseThrow(() -> new InvariantViolation("a running task keeps its volume: %s is gone from %s"
                                 .formatted(claim.name(), machine)));
-                invariants.written(own.data(), own.rows(), machine);
+                invariants.written(copy.data(), copy.rows(), machine);
                 copies.put(
-                        claim.name(), new Copy(own.volume(), own.epoch(), own.isFrozen(), own.data(), own.rows() + 1));
+                        claim.name(),
+                        new Copy(copy.volume(), copy.epoch(), copy.isFrozen(), copy.data(), copy.rows() + 1));
             }
             world.after(world.between(20, 400), () -> write(task));
         }
@@ -133,13 +134,13 @@ final class SimulatedVolumes {
     }
 
     private Custody.Held held(VolumeOrder order) {
-        Optional<Copy> own = copy(order.name());
+        Optional<Copy> held = copy(order.name());
         return new Custody.Held(
-                own.isPresent() ? Volume.Content.FILLED : Volume.Content.NOTHING,
-                own.filter(copy -> copy.volume().equals(order.volume()))
+                held.isPresent() ? Volume.Content.FILLED : Volume.Content.NOTHING,
+                held.filter(copy -> copy.volume().equals(order.volume()))
                         .map(Copy::epoch)
                         .orElse(0L),
-                own.filter(Copy::isFrozen).isPresent(),
+                held.filter(Copy::isFrozen).isPresent(),
                 order.role() instanceof VolumeOrder.Own owned && arrived.containsKey(order.volume() + owned.arrival()),
                 false,
                 false);
@@ -150,7 +151,7 @@ final class SimulatedVolumes {
         for (VolumeOrder order : orders) {
             Optional<VolumeReports.News> news =
                     order.role() instanceof VolumeOrder.Receive receive ? receive(order, receive) : follow(order);
-            news.ifPresent(own -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), own)));
+            news.ifPresent(latest -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), latest)));
             if (order.role() instanceof VolumeOrder.Own owner
                     && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
                 backUp(order.name(), owner)
@@ -205,7 +206,7 @@ final class SimulatedVolumes {
                 }
                 copies.remove(name);
             }
-            case FREEZE, THAW -> copies.computeIfPresent(name, (_, own) -> own.frozen(step == Custody.Step.FREEZE));
+            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.frozen(step == Custody.Step.FREEZE));
             case KEPT -> {
                 return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
             }
@@ -275,8 +276,9 @@ final class SimulatedVolumes {
     private Optional<Copy> send(String name, String transfer, boolean isLast, SimulatedMachine to) {
         boolean isOrdered = orders.stream()
                 .anyMatch(order -> order.name().equals(name)
-                        && order.role() instanceof VolumeOrder.Own own
-                        && own.send()
+                        && order.role() instanceof VolumeOrder.Own ownership
+                        && ownership
+                                .send()
                                 .filter(send -> send.transfer().equals(transfer) && (send.isLast() || !isLast))
                                 .isPresent());
         boolean arrives = copy(name).isPresent()

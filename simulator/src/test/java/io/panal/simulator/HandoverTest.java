@@ -77,9 +77,12 @@ class HandoverTest {
                             swarm.view()
                                     .tasksOf(web)
                                     .forEach(task -> task.networksAttachments()
-                                            .forEach(own -> addresses.put(
+                                            .forEach(attachment -> addresses.put(
                                                     task.id(),
-                                                    own.addresses().getFirst().replaceAll("/.*", ""))));
+                                                    attachment
+                                                            .addresses()
+                                                            .getFirst()
+                                                            .replaceAll("/.*", ""))));
                             swarm.machines().forEach(machine -> look(swarm, machine, addresses));
                             return false;
                         },

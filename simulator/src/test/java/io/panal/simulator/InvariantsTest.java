@@ -162,10 +162,12 @@ class InvariantsTest {
                 .filter(network -> network.spec().ingress())
                 .findFirst()
                 .orElseThrow();
-        Network.Allocation own = ingress.allocation().orElseThrow();
+        Network.Allocation allocation = ingress.allocation().orElseThrow();
         Network other = Network.created(new Id<>("other"), ingress.spec());
-        breaks("no VXLAN id is given twice", other.allocated(new Network.Allocation(own.vxlanId(), List.of())));
-        breaks("no subnet is given twice", other.allocated(new Network.Allocation(own.vxlanId() + 1, own.subnets())));
+        breaks("no VXLAN id is given twice", other.allocated(new Network.Allocation(allocation.vxlanId(), List.of())));
+        breaks(
+                "no subnet is given twice",
+                other.allocated(new Network.Allocation(allocation.vxlanId() + 1, allocation.subnets())));
     }
 
     @Test

@@ -130,13 +130,13 @@ final class Compatibility {
 
     private void addParameters(Class<?> record) {
         for (RecordComponent component : record.getRecordComponents()) {
-            Parameter own = component.getAnnotation(Parameter.class);
+            Parameter annotation = component.getAnnotation(Parameter.class);
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 addParameters(component.getType());
-            } else if (own != null && own.since() > 0) {
-                row(Parameters.nameOf(component), "since 1." + own.since());
-            } else if (own != null && own.until() < Integer.MAX_VALUE) {
-                row(Parameters.nameOf(component), "until 1." + own.until());
+            } else if (annotation != null && annotation.since() > 0) {
+                row(Parameters.nameOf(component), "since 1." + annotation.since());
+            } else if (annotation != null && annotation.until() < Integer.MAX_VALUE) {
+                row(Parameters.nameOf(component), "until 1." + annotation.until());
             } else {
                 row(Parameters.nameOf(component), "all");
             }

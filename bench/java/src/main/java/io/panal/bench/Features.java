@@ -86,7 +86,7 @@ final class Features {
         double swept = spent(leader, 60, lacking);
         leader.update(WEB, spec(feature, replicas, 2));
         double updated = spent(leader, 20, lacking);
-        Node node = leader.view().nodes().all().stream().filter(own -> !own.isManager()).findFirst().orElseThrow();
+        Node node = leader.view().nodes().all().stream().filter(candidate -> !candidate.isManager()).findFirst().orElseThrow();
         var drain = new Node.NodeSpec("", node.spec().labels(), node.spec().role(), Node.Availability.DRAIN);
         leader.ask(new Command.UpdateNode(node.id(), node.meta().version().index(), drain));
         double drained = spent(leader, 10, () -> 0);

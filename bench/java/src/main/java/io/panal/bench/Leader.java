@@ -123,7 +123,7 @@ final class Leader {
 
     private void confirmVolumes(ManagerEffect.Assign order) {
         List<VolumeOrder> volumes = order.assignments().volumes();
-        if (volumes.stream().anyMatch(each -> each.role() instanceof VolumeOrder.Own own && own.state() == Volume.State.EXPECTED)) {
+        if (volumes.stream().anyMatch(each -> each.role() instanceof VolumeOrder.Own ownership && ownership.state() == Volume.State.EXPECTED)) {
             List<VolumeReports.Report> reports = volumes.stream()
                     .map(each -> new VolumeReports.Report(each.volume(), each.epoch(), new VolumeReports.Kept(each.epoch(), 0, "")))
                     .toList();

@@ -147,7 +147,7 @@ public final class SimulatedNodes {
                     obey(all.tasks());
                 }
                 case Downward.Changes(String _, var changes, var _) -> {
-                    boolean hasSettings = changes.settings().filter(own -> !own.put().isEmpty() || !own.gone().isEmpty()).isPresent();
+                    boolean hasSettings = changes.settings().filter(difference -> !difference.put().isEmpty() || !difference.gone().isEmpty()).isPresent();
                     if (hasSettings || !changes.overlays().isEmpty() || !changes.rest().network().equals(network)) {
                         network = changes.rest().network();
                         send(new Upward.Connected(changes.rest().generation()));

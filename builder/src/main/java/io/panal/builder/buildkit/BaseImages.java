@@ -55,14 +55,14 @@ public final class BaseImages implements Build.Bases {
 
     @Override
     public StoredImage image(String name, Optional<Platform> asked) throws IOException, InterruptedException {
-        Platform platform = asked.orElse(BuildPlatform.OWN);
+        Platform platform = asked.orElse(BuildPlatform.NATIVE);
         Optional<StoredImage> tagged = builds.find(name);
         if (tagged.isPresent()) {
             tagged = Optional.of(member(tagged.get(), platform));
         }
         boolean isId = name.startsWith("sha256:");
         boolean fits = tagged.isPresent() && (asked.isEmpty() || isId || fits(tagged.get(), platform));
-        boolean takesTag = platform.equals(BuildPlatform.OWN) && (tagged.isEmpty() || fits);
+        boolean takesTag = platform.equals(BuildPlatform.NATIVE) && (tagged.isEmpty() || fits);
         String aside = ImageStore.BUILD_STEP + "base-"
                 + Digest.of(name + " " + platform).hex();
         Optional<StoredImage> here = fits || takesTag ? tagged : store.find(aside);
@@ -93,8 +93,8 @@ public final class BaseImages implements Build.Bases {
     }
 
     private boolean fits(StoredImage image, Platform platform) throws IOException {
-        Platform own = store.platform(image);
-        return own.architecture().isEmpty() || platform.runs(own);
+        Platform stored = store.platform(image);
+        return stored.architecture().isEmpty() || platform.runs(stored);
     }
 
     /// Chooses among the platforms of an image that was built for several.

@@ -164,13 +164,16 @@ final class BuildSession {
     /// Returns the client's credentials for the registry of this name.
     RegistryCredentials credentials(Reference name) throws IOException {
         try {
-            CredentialsResponse own = AuthGrpc.newBlockingStub(client)
+            CredentialsResponse ofClient = AuthGrpc.newBlockingStub(client)
                     .credentials(CredentialsRequest.newBuilder()
                             .setHost(name.registryHost())
                             .build());
-            boolean isToken = own.getUsername().isEmpty();
+            boolean isToken = ofClient.getUsername().isEmpty();
             return RegistryCredentials.of(
-                    own.getUsername(), isToken ? "" : own.getSecret(), isToken ? own.getSecret() : "", "");
+                    ofClient.getUsername(),
+                    isToken ? "" : ofClient.getSecret(),
+                    isToken ? ofClient.getSecret() : "",
+                    "");
         } catch (StatusRuntimeException refused) {
             if (isAbsent(refused)) {
                 return RegistryCredentials.anonymous();

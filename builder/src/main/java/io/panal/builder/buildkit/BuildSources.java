@@ -174,11 +174,11 @@ final class BuildSources {
     }
 
     private List<String> ignored(String name) throws IOException, InterruptedException {
-        SmallFiles own = progress.show(
+        SmallFiles ignoreFile = progress.show(
                 "[internal] load " + IGNORED,
                 task -> small(
                         new BuildSession.Files(name, List.of(IGNORED), List.of()), task, "transferring context:"));
-        return own.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
+        return ignoreFile.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
     }
 
     /// `--build-context`.

@@ -169,7 +169,7 @@ final class Exports {
     private static void requirePlatforms(ImageForm form, Set<Platform> built, BuildProgress progress)
             throws BuildException {
         for (ImageForm.Annotation annotation : form.annotations()) {
-            Optional<Platform> missing = annotation.platform().filter(own -> !built.contains(own));
+            Optional<Platform> missing = annotation.platform().filter(platform -> !built.contains(platform));
             if (missing.isPresent() && built.size() > 1) {
                 throw new BuildException("invalid annotation: no platform %s found in source: add it to --platform"
                         .formatted(missing.get()));
@@ -323,7 +323,7 @@ final class Exports {
                 "containerimage.config.digest",
                 image.configuration().id(),
                 "containerimage.digest",
-                pushed.map(own -> own.digest().toString())
+                pushed.map(manifest -> manifest.digest().toString())
                         .orElse(image.configuration().id()),
                 "containerimage.descriptor",
                 Base64.getEncoder().encodeToString(json.toString().getBytes(StandardCharsets.UTF_8)));

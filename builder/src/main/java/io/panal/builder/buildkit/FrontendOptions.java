@@ -75,12 +75,12 @@ record FrontendOptions(Map<String, String> attributes) {
         for (String text : list("platform")) {
             BuildPlatform.parse(text).ifPresent(platform -> platforms.add(platform.toString()));
         }
-        String own = BuildPlatform.OWN.toString();
+        String hostPlatform = BuildPlatform.NATIVE.toString();
         return platforms.isEmpty()
                 ? List.of("")
                 : platforms.stream()
-                        .sorted(Comparator.comparing((String text) -> !text.equals(own))
-                                .thenComparing(text -> !text.startsWith(own + "/")))
+                        .sorted(Comparator.comparing((String text) -> !text.equals(hostPlatform))
+                                .thenComparing(text -> !text.startsWith(hostPlatform + "/")))
                         .toList();
     }
 

@@ -70,16 +70,16 @@ final class GrpcTransport implements Closeable {
 
     /// Provides a channel for requests to the client until the connection ends.
     void ask(Duplex client, ChannelUser user) throws IOException {
-        LocalAddress own = new LocalAddress("session-" + UUID.randomUUID());
+        LocalAddress address = new LocalAddress("session-" + UUID.randomUUID());
         ChannelPump pump = new ChannelPump();
         Channel accepting = new ServerBootstrap()
                 .group(loop)
                 .channel(LocalServerChannel.class)
                 .childHandler(pump)
-                .bind(own)
+                .bind(address)
                 .syncUninterruptibly()
                 .channel();
-        ManagedChannel channel = NettyChannelBuilder.forAddress(own)
+        ManagedChannel channel = NettyChannelBuilder.forAddress(address)
                 .eventLoopGroup(loop)
                 .channelType(LocalChannel.class, LocalAddress.class)
                 .overrideAuthority("localhost")

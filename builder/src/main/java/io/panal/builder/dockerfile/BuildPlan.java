@@ -48,7 +48,8 @@ record BuildPlan(
         List<Instruction> before = new ArrayList<>();
         List<Part> parts = new ArrayList<>();
         Optional<Platform> platform = BuildPlatform.parse(options.platform());
-        Map<String, String> arguments = BuildPlatform.arguments(platform.orElse(BuildPlatform.OWN), options.target());
+        Map<String, String> arguments =
+                BuildPlatform.arguments(platform.orElse(BuildPlatform.NATIVE), options.target());
         for (Instruction each : instructions) {
             if (each.word().equals("FROM")) {
                 parts.add(part(parts.size(), each, arguments, platform));
@@ -90,8 +91,8 @@ record BuildPlan(
             if (base.isEmpty()) {
                 throw new BuildException("base name (%s) should not be blank".formatted(words.getFirst()));
             }
-            Optional<Platform> own = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
-            return new Part(index, name, named, base, own.or(() -> target), from, new ArrayList<>());
+            Optional<Platform> declared = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
+            return new Part(index, name, named, base, declared.or(() -> target), from, new ArrayList<>());
         } catch (BuildException wrong) {
             throw wrong.at(from.place());
         }

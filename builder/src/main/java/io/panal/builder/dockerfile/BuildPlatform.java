@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// Source: containerd's `platforms` package.
 public final class BuildPlatform {
     /// This host's platform.
-    public static final Platform OWN =
+    public static final Platform NATIVE =
             usual("linux", Platform.here().architecture(), Platform.here().variant());
 
     private static final Set<String> SYSTEMS =
@@ -44,8 +44,8 @@ public final class BuildPlatform {
             return Optional.of(usual(parts[0], parts[1], parts.length > 2 ? parts[2] : ""));
         }
         Platform whole = SYSTEMS.contains(parts[0])
-                ? new Platform(parts[0], OWN.architecture(), OWN.variant())
-                : usual(OWN.os(), parts[0], "");
+                ? new Platform(parts[0], NATIVE.architecture(), NATIVE.variant())
+                : usual(NATIVE.os(), parts[0], "");
         if (!ARCHITECTURES.contains(whole.architecture())) {
             throw new BuildException(
                     "\"%s\": unknown operating system or architecture: invalid argument".formatted(text));
@@ -74,8 +74,8 @@ public final class BuildPlatform {
     static boolean lacksEmulator(Platform platform) {
         String architecture = platform.architecture();
         if (architecture.isEmpty()
-                || architecture.equals(OWN.architecture())
-                || (architecture.equals("386") && OWN.architecture().equals("amd64"))) {
+                || architecture.equals(NATIVE.architecture())
+                || (architecture.equals("386") && NATIVE.architecture().equals("amd64"))) {
             return false;
         }
         try (DirectoryStream<Path> emulators =
@@ -91,7 +91,7 @@ public final class BuildPlatform {
     /// Source: the Dockerfile reference, "Automatic platform ARGs in the global scope".
     static Map<String, String> arguments(Platform target, String stage) {
         Map<String, String> arguments = new TreeMap<>();
-        Map.of("BUILD", OWN, "TARGET", target).forEach((side, platform) -> {
+        Map.of("BUILD", NATIVE, "TARGET", target).forEach((side, platform) -> {
             arguments.put(side + "PLATFORM", platform.toString());
             arguments.put(side + "OS", platform.os());
             arguments.put(side + "OSVERSION", "");

@@ -81,7 +81,7 @@ public final class Builder {
     /// Names of `--build-arg` that no `ARG` of the Dockerfile declares, sorted.
     public static List<String> unused(Build build) throws BuildException {
         Set<String> known =
-                new HashSet<>(BuildPlatform.arguments(BuildPlatform.OWN, "").keySet());
+                new HashSet<>(BuildPlatform.arguments(BuildPlatform.NATIVE, "").keySet());
         known.addAll(BuildVariables.PROXIES);
         known.add("SOURCE_DATE_EPOCH");
         for (Instruction each : Dockerfile.parse(build.dockerfile())) {
@@ -125,9 +125,9 @@ public final class Builder {
     /// @param name the name of the Dockerfile in the context
     public static List<String> ignored(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
-            Optional<String> own = text(files, name + ".dockerignore");
-            if (own.isPresent()) {
-                return own.get().lines().toList();
+            Optional<String> specific = text(files, name + ".dockerignore");
+            if (specific.isPresent()) {
+                return specific.get().lines().toList();
             }
             var usual = Globs.Exclusions.of(
                     text(files, ".dockerignore").orElse("").lines().toList());

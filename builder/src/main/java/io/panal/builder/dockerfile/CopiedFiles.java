@@ -135,8 +135,8 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         /// Adds a directory that is not among the copied files, unless it exists.
         void directory(String path) throws IOException {
             if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.isFirst(path)) {
-                TarEntry.Owner own = owner.orElse(TarEntry.Owner.ROOT);
-                layer.add(TarEntry.directory(places.of(path).substring(1), 0755, own, Instant.now()));
+                TarEntry.Owner newOwner = owner.orElse(TarEntry.Owner.ROOT);
+                layer.add(TarEntry.directory(places.of(path).substring(1), 0755, newOwner, Instant.now()));
             }
         }
 

@@ -36,7 +36,7 @@ final class ImageDraft {
     /// Begins as `FROM scratch` does.
     static ImageDraft scratch() {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
-        document.put("architecture", BuildPlatform.OWN.architecture());
+        document.put("architecture", BuildPlatform.NATIVE.architecture());
         document.put("os", "linux");
         ImageDraft draft = new ImageDraft(document);
         draft.words("Env", List.of(DEFAULT_PATH));
@@ -104,8 +104,8 @@ final class ImageDraft {
     }
 
     List<String> shell() {
-        List<String> own = words("Shell");
-        return own.isEmpty() ? DEFAULT_SHELL : own;
+        List<String> shell = words("Shell");
+        return shell.isEmpty() ? DEFAULT_SHELL : shell;
     }
 
     Map<String, String> environment() {

@@ -181,8 +181,9 @@ final class Stage {
 
     /// Says for which platform the image is. It keeps its variant if only the architecture is named.
     private void declare(Platform wanted) {
-        Platform own = draft.platform();
-        if (!wanted.equals(own) && !wanted.equals(new Platform(own.os(), own.architecture(), ""))) {
+        Platform imagePlatform = draft.platform();
+        if (!wanted.equals(imagePlatform)
+                && !wanted.equals(new Platform(imagePlatform.os(), imagePlatform.architecture(), ""))) {
             draft.platform(wanted);
             settings.add("platform " + wanted);
         }

@@ -159,7 +159,7 @@ final class WordSplitter {
             how = peek();
             at++;
         }
-        Optional<String> set = value.filter(own -> !(emptyIsUnset && own.isEmpty()));
+        Optional<String> set = value.filter(text -> !(emptyIsUnset && text.isEmpty()));
         return switch (how) {
             case '-' -> {
                 String otherwise = word('}', false, false);

@@ -160,7 +160,7 @@ class DockerfileTest {
         assertThat(plan(text, "Three").needed()).containsExactly(0, 2);
         assertThat(plan(text, "0").needed()).containsExactly(0);
         assertThat(plan(text, "").parts().getFirst().base())
-                .isEqualTo("given:given-" + BuildPlatform.OWN.architecture());
+                .isEqualTo("given:given-" + BuildPlatform.NATIVE.architecture());
         assertThatThrownBy(() -> plan(text, "four")).hasMessage("target stage \"four\" could not be found");
         assertThatThrownBy(() -> plan("FROM a\nCOPY --from=1 a /\n", "")).hasMessage("invalid stage index 1");
         assertThatThrownBy(() -> plan("RUN x\n", "")).hasMessage("no build stage in current context");

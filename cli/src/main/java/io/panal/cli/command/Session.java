@@ -195,13 +195,13 @@ public final class Session implements ClientSession, AutoCloseable {
 
     /// The daemons in a command's own `--host` options, with its own `--tls...` options. Without `--host`, this
     /// run's daemon.
-    public List<DaemonAddress> endpoints(Arguments own) throws CommandFailure {
-        if (!own.has("host")) {
+    public List<DaemonAddress> endpoints(Arguments options) throws CommandFailure {
+        if (!options.has("host")) {
             return List.of(endpoint());
         }
         List<DaemonAddress> named = new ArrayList<>();
-        for (String host : own.all("host")) {
-            named.add(endpoint(host, own));
+        for (String host : options.all("host")) {
+            named.add(endpoint(host, options));
         }
         return named;
     }

@@ -61,7 +61,7 @@ public final class DoctorCommand implements Subcommand.Action {
     }
 
     public static Subcommand command() {
-        return new Subcommand.Leaf(USAGE, new DoctorCommand(InspectedHost.own()));
+        return new Subcommand.Leaf(USAGE, new DoctorCommand(InspectedHost.local()));
     }
 
     @Override

@@ -44,7 +44,7 @@ record InspectedHost(Path root, Programs programs, Reach reach) {
     }
 
     /// The host of this process.
-    static InspectedHost own() {
+    static InspectedHost local() {
         return new InspectedHost(Path.of("/"), InspectedHost::start, InspectedHost::connects);
     }
 

@@ -51,8 +51,8 @@ final class BuildContext {
     }
 
     private static List<Rule> rules(ImageBuild build) throws IOException {
-        Path own = Path.of(build.dockerfilePath() + IGNORE);
-        Path file = Files.exists(own) ? own : Path.of(build.context(), IGNORE);
+        Path specific = Path.of(build.dockerfilePath() + IGNORE);
+        Path file = Files.exists(specific) ? specific : Path.of(build.context(), IGNORE);
         String text = Files.exists(file) ? FileNames.text(Files.readAllBytes(file)) : "";
         List<Rule> rules = new ArrayList<>();
         for (String pattern : IgnoreFile.patterns(text)) {

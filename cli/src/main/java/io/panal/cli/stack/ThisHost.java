@@ -139,10 +139,10 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     }
 
     private static Sharing nodes(EngineClient engine) throws IOException {
-        String own = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
+        String nodeId = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()
-                .filter(each -> each.id().value().equals(own))
+                .filter(each -> each.id().value().equals(nodeId))
                 .findFirst()
                 .orElseThrow(() -> new IOException("it is not a node of the swarm"));
         nodes.remove(node);

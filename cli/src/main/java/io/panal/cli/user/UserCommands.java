@@ -242,8 +242,8 @@ public final class UserCommands {
             files.put("cert.pem", Pem.text(Pem.certificates(Path.of(arguments.text("cert")))));
         } else {
             // The swarm decides when a key ends, and can put that off.
-            var own = Certificates.client(name, Certificates.NEVER);
-            files.putAll(Map.of("cert.pem", Pem.text(own.chain()), "key.pem", Pem.text(own.key())));
+            var clientKey = Certificates.client(name, Certificates.NEVER);
+            files.putAll(Map.of("cert.pem", Pem.text(clientKey.chain()), "key.pem", Pem.text(clientKey.key())));
         }
         user.make("Key")
                 .put("ExpiresAt", end.toString())

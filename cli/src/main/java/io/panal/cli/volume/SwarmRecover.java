@@ -76,7 +76,7 @@ public final class SwarmRecover {
         // A volume without a repository of its own comes back beside one that has one.
         for (JsonObject volume : engine.list(Operation.VOLUME_LIST).stream()
                 .filter(SwarmRecover::isLost)
-                .sorted(Comparator.comparing(own -> !own.strings("Labels").containsKey(Label.BACKUP_TO.key())))
+                .sorted(Comparator.comparing(volume -> !volume.strings("Labels").containsKey(Label.BACKUP_TO.key())))
                 .toList()) {
             try {
                 restore(volume).ifPresent(transfers::add);

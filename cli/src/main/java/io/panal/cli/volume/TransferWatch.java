@@ -75,15 +75,15 @@ final class TransferWatch {
     }
 
     private boolean look(EngineClient engine) throws CommandFailure, IOException {
-        List<JsonObject> own = engine.list(Operation.VOLUME_LIST).stream()
+        List<JsonObject> watched = engine.list(Operation.VOLUME_LIST).stream()
                 .filter(volume ->
                         ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID")))
                 .toList();
-        if (own.isEmpty()) {
+        if (watched.isEmpty()) {
             throw CommandFailure.because(
                     "volume %s was moved again or removed meanwhile: look at `panal volume ls`".formatted(name));
         }
-        for (JsonObject volume : own) {
+        for (JsonObject volume : watched) {
             if (ids.contains(volume.text("LastTransfer.ID"))
                     && !volume.text("LastTransfer.Error").isEmpty()) {
                 String where = volume.text("Hostname").isEmpty()
@@ -94,12 +94,12 @@ final class TransferWatch {
                         "the %s failed: %s%s".formatted(kind, volume.text("LastTransfer.Error"), where));
             }
         }
-        if (own.stream().anyMatch(volume -> ids.contains(volume.text("Transfer.ID")))) {
-            own.forEach(this::show);
+        if (watched.stream().anyMatch(volume -> ids.contains(volume.text("Transfer.ID")))) {
+            watched.forEach(this::show);
             underWayAt = session.elapsed();
             return false;
         }
-        return hasArrived(own);
+        return hasArrived(watched);
     }
 
     private void tell(String subject, String text) {
@@ -109,7 +109,7 @@ final class TransferWatch {
     }
 
     private void show(JsonObject volume) {
-        String own = volume.text("Name");
+        String volumeName = volume.text("Name");
         long total = volume.number("Transfer.TotalBytes");
         long done = volume.number("Transfer.DoneBytes");
         String step = switch (volume.text("Transfer.Phase")) {
@@ -119,7 +119,7 @@ final class TransferWatch {
             default -> "copying the last changes, and verifying";
         };
         tell(
-                own,
+                volumeName,
                 total > 0
                         ? "%s: %s of %s".formatted(step, Sizes.decimal(Math.min(done, total)), Sizes.decimal(total))
                         : step);
@@ -142,14 +142,14 @@ final class TransferWatch {
         }
         if (open.isEmpty()) {
             for (JsonObject volume : volumes) {
-                String own = volume.text("Name");
+                String volumeName = volume.text("Name");
                 String former = kind.equals("move")
-                        ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(own)
+                        ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(volumeName)
                         : volume.number("Epoch") > 1 && kind.equals("restore")
                                 ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
-                                        .formatted(own)
+                                        .formatted(volumeName)
                                 : "";
-                session.out().println("Volume %s is on %s.%s".formatted(own, volume.text("Hostname"), former));
+                session.out().println("Volume %s is on %s.%s".formatted(volumeName, volume.text("Hostname"), former));
             }
         }
         return open.isEmpty();

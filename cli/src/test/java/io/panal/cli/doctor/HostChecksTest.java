@@ -164,11 +164,12 @@ class HostChecksTest {
 
     @Test
     void thisHostCanBeLookedAt() {
-        InspectedHost own = InspectedHost.own();
+        InspectedHost local = InspectedHost.local();
 
-        assertThat(own.lines("/proc/sys/kernel/osrelease")).hasSize(1);
-        assertThat(own.run("no-such-program").isMissing()).isTrue();
-        assertThat(own.run("sh", "-c", "echo here; exit 3")).isEqualTo(new InspectedHost.Outcome(3, "here\n"));
-        assertThat(HostChecks.disk(own, "/")).allMatch(finding -> finding.what().contains("%"));
+        assertThat(local.lines("/proc/sys/kernel/osrelease")).hasSize(1);
+        assertThat(local.run("no-such-program").isMissing()).isTrue();
+        assertThat(local.run("sh", "-c", "echo here; exit 3")).isEqualTo(new InspectedHost.Outcome(3, "here\n"));
+        assertThat(HostChecks.disk(local, "/"))
+                .allMatch(finding -> finding.what().contains("%"));
     }
 }

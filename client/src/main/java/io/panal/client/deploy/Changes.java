@@ -92,13 +92,13 @@ record Changes(
     }
 
     private void relabel(ObjectKind kind, JsonObject object, Map<String, String> wanted) {
-        Map<String, String> own = object.strings("Spec.Labels");
+        Map<String, String> actual = object.strings("Spec.Labels");
         Map<String, String> labels = new HashMap<>(wanted);
-        String version = own.get(Label.VERSION_OF.key());
+        String version = actual.get(Label.VERSION_OF.key());
         if (version != null) {
             labels.put(Label.VERSION_OF.key(), version);
         }
-        if (!labels.equals(own)) {
+        if (!labels.equals(actual)) {
             var tree = JsonObject.empty();
             labels.forEach(tree::put);
             parts.add(new DeploymentStep.Relabel(kind, object, tree));

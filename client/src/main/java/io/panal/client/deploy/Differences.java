@@ -48,10 +48,10 @@ final class Differences {
             elements(path, elements(former), elements(wanted));
         } else if ((former == null || former instanceof Map) && (wanted == null || wanted instanceof Map)) {
             members(path, JsonObject.of(former), JsonObject.of(wanted));
-        } else if (former instanceof String own && wanted instanceof String next && path.endsWith(".Image")) {
+        } else if (former instanceof String image && wanted instanceof String next && path.endsWith(".Image")) {
             // Show digests only if the names are equal.
-            boolean isMoved = ImageNames.withoutDigest(own).equals(ImageNames.withoutDigest(next));
-            add("-", path, isMoved ? own : ImageNames.withoutDigest(own));
+            boolean isMoved = ImageNames.withoutDigest(image).equals(ImageNames.withoutDigest(next));
+            add("-", path, isMoved ? image : ImageNames.withoutDigest(image));
             add("+", path, isMoved ? next : ImageNames.withoutDigest(next));
         } else {
             add("-", path, former);

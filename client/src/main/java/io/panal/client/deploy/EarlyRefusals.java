@@ -35,9 +35,9 @@ final class EarlyRefusals {
             target.of(kind).forEach(file -> size(kind, file, refusals));
         }
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
-            JsonObject own = present.of(ObjectKind.NETWORK).get(network.text("Name"));
-            if (own != null) {
-                network(network, own, refusals);
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null) {
+                network(network, existing, refusals);
             }
         }
         for (JsonObject spec : target.services()) {
@@ -133,7 +133,7 @@ final class EarlyRefusals {
         task.put(
                 "Networks",
                 task.trees("Networks").stream()
-                        .filter(own -> !made.contains("network " + own.text("Target")))
+                        .filter(network -> !made.contains("network " + network.text("Target")))
                         .map(JsonObject::map)
                         .toList());
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -141,7 +141,8 @@ final class EarlyRefusals {
             container.put(
                     kind.references(),
                     container.trees(kind.references()).stream()
-                            .filter(own -> !own.text(kind.idMember()).isEmpty())
+                            .filter(reference ->
+                                    !reference.text(kind.idMember()).isEmpty())
                             .map(JsonObject::map)
                             .toList());
         }
@@ -192,10 +193,10 @@ final class EarlyRefusals {
     static List<String> remarks(CurrentStack present, TargetStack target) {
         List<String> remarks = new ArrayList<>();
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
-            JsonObject own = present.of(ObjectKind.NETWORK).get(network.text("Name"));
-            if (own != null && !own.strings("Labels").equals(network.strings("Labels"))) {
+            JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (existing != null && !existing.strings("Labels").equals(network.strings("Labels"))) {
                 remarks.add("network %s keeps its labels %s: a network cannot be changed"
-                        .formatted(network.text("Name"), own.strings("Labels")));
+                        .formatted(network.text("Name"), existing.strings("Labels")));
             }
         }
         return remarks;
@@ -231,19 +232,23 @@ final class EarlyRefusals {
     }
 
     /// Networks are immutable.
-    private static void network(JsonObject wanted, JsonObject own, List<String> refusals) {
+    private static void network(JsonObject wanted, JsonObject existing, List<String> refusals) {
         Map<String, String> differences = new HashMap<>();
         for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
-            compare(member, Boolean.toString(wanted.isTrue(member)), Boolean.toString(own.isTrue(member)), differences);
+            compare(
+                    member,
+                    Boolean.toString(wanted.isTrue(member)),
+                    Boolean.toString(existing.isTrue(member)),
+                    differences);
         }
-        compare("Driver", driver(wanted), driver(own), differences);
-        Map<String, String> options = new TreeMap<>(own.strings("Options"));
+        compare("Driver", driver(wanted), driver(existing), differences);
+        Map<String, String> options = new TreeMap<>(existing.strings("Options"));
         Map<String, String> wantedOptions = new TreeMap<>(wanted.strings("Options"));
         options.remove(VXLAN);
         wantedOptions.remove(VXLAN);
         compare("Options", wantedOptions.toString(), options.toString(), differences);
         Set<String> subnets = new HashSet<>();
-        own.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
+        existing.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
         for (JsonObject subnet : wanted.trees("IPAM.Config")) {
             if (subnet.has("Subnet") && !subnets.contains(subnet.text("Subnet"))) {
                 differences.put("Subnet", "%s, and the file says %s".formatted(subnets, subnet.text("Subnet")));
@@ -258,18 +263,18 @@ final class EarlyRefusals {
         return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
     }
 
-    private static void compare(String member, String wanted, String own, Map<String, String> differences) {
-        if (!wanted.equals(own)) {
-            differences.put(member, own + ", and the file says " + wanted);
+    private static void compare(String member, String wanted, String actual, Map<String, String> differences) {
+        if (!wanted.equals(actual)) {
+            differences.put(member, actual + ", and the file says " + wanted);
         }
     }
 
     private static void mode(JsonObject spec, JsonObject service, List<String> refusals) {
         String wanted = modeOf(spec);
-        String own = modeOf(service.tree("Spec"));
-        if (!wanted.equals(own)) {
+        String currentMode = modeOf(service.tree("Spec"));
+        if (!wanted.equals(currentMode)) {
             refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
-                    .formatted(spec.text("Name"), own, wanted));
+                    .formatted(spec.text("Name"), currentMode, wanted));
         }
     }
 

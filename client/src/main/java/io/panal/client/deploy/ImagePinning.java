@@ -60,7 +60,7 @@ public record ImagePinning(
         }
         List<Optional<Registry>> answers = requests.all(works);
         Map<String, Registry> found = new LinkedHashMap<>();
-        built.forEach((image, own) -> own.ifPresent(registry -> found.put(image, registry)));
+        built.forEach((image, pushedTo) -> pushedTo.ifPresent(registry -> found.put(image, registry)));
         for (int i = 0; i < asked.size(); i++) {
             String image = asked.get(i);
             answers.get(i).ifPresent(registry -> found.put(image, registry));
@@ -102,10 +102,10 @@ public record ImagePinning(
 
     /// Whether the service uses this image already, with any digest.
     private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> there) {
-        String own =
+        String deployed =
                 there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
-        return !own.isEmpty()
-                && (own.equals(image) || ImageNames.withoutDigest(own).equals(image));
+        return !deployed.isEmpty()
+                && (deployed.equals(image) || ImageNames.withoutDigest(deployed).equals(image));
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

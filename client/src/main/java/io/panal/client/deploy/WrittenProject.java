@@ -160,11 +160,11 @@ final class WrittenProject {
                 put(written, "internal", network.isTrue("Internal") ? true : null);
                 put(written, "driver_opts.encrypted", network.strings("Options").get("encrypted"));
             }
-            JsonObject own = ordered();
+            JsonObject sorted = ordered();
             List<String> aliases = new ArrayList<>(attachment.texts("Aliases"));
             aliases.remove(name);
-            each(aliases, own, "aliases", alias -> alias);
-            attached.put(key(network.text("Name")), own.map());
+            each(aliases, sorted, "aliases", alias -> alias);
+            attached.put(key(network.text("Name")), sorted.map());
         }
         if (!attached.map().isEmpty() && !attached.map().equals(Map.of("default", Map.of()))) {
             service.put("networks", attached.map());

@@ -134,12 +134,12 @@ public final class EngineClient implements AutoCloseable {
 
     /// Opens an answer of unlimited length, on its own connection.
     public InputStream stream(RequestPath path) throws IOException {
-        EngineTransport own = dial.get();
-        Response answer = checked(own.send("GET", "/v" + version() + path, "", EMPTY));
+        EngineTransport dialed = dial.get();
+        Response answer = checked(dialed.send("GET", "/v" + version() + path, "", EMPTY));
         return new FilterInputStream(answer.body()) {
             @Override
             public void close() throws IOException {
-                own.close();
+                dialed.close();
             }
         };
     }

@@ -100,9 +100,9 @@ final class Contradictions {
         for (String step : twice.inDeploy().subList(0, twice.inDeploy().size() - 1)) {
             below = below.below(step);
         }
-        Optional<BigDecimal> own = service.text(twice.key()).map(BigDecimal::new);
+        Optional<BigDecimal> ofService = service.text(twice.key()).map(BigDecimal::new);
         Optional<BigDecimal> deployed = below.text(twice.inDeploy().getLast()).map(BigDecimal::new);
-        if (own.isPresent() && deployed.isPresent() && own.get().compareTo(deployed.get()) != 0) {
+        if (ofService.isPresent() && deployed.isPresent() && ofService.get().compareTo(deployed.get()) != 0) {
             findings.problem(
                     service.at(twice.key()).orElse(service).place(),
                     trail.at(twice.key()),

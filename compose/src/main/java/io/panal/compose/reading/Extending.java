@@ -62,20 +62,21 @@ final class Extending {
         if (known != null) {
             return known;
         }
-        Mapping own = services.below(name);
-        Mapping service = own.below("extends")
+        Mapping extending = services.below(name);
+        Mapping service = extending
+                .below("extends")
                 .text("service")
-                .map(base -> over(name, own, base, chain))
-                .orElse(own);
+                .map(base -> over(name, extending, base, chain))
+                .orElse(extending);
         whole.put(name, service);
         return service;
     }
 
-    private Mapping over(String name, Mapping own, String base, List<String> chain) {
-        Mapping reference = own.below("extends");
+    private Mapping over(String name, Mapping extending, String base, List<String> chain) {
+        Mapping reference = extending.below("extends");
         Trail trail = Trail.of("services", name, "extends");
         Place place = reference.place();
-        Mapping alone = own.without("extends");
+        Mapping alone = extending.without("extends");
         String step = "`%s` in %s".formatted(name, path);
         boolean isCircle = chain.contains(step);
         chain.add(step);

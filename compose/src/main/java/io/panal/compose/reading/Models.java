@@ -127,16 +127,16 @@ final class Models {
             if (!(key.shape() instanceof KeyShape.Names) || others.entries().isEmpty()) {
                 continue;
             }
-            Mapping own = file.below(name);
-            SequencedMap<String, Mapping.Entry> different = new LinkedHashMap<>(own.entries());
+            Mapping model = file.below(name);
+            SequencedMap<String, Mapping.Entry> different = new LinkedHashMap<>(model.entries());
             others.entries().forEach((object, entry) -> {
-                if (own.at(object)
+                if (model.at(object)
                         .filter(value -> TreeOverlay.saysTheSame(value, entry.value()))
                         .isPresent()) {
                     different.remove(object);
                 }
             });
-            whole = whole.plus(name, TreeOverlay.of(key.shape(), others, new Mapping(own.place(), different)));
+            whole = whole.plus(name, TreeOverlay.of(key.shape(), others, new Mapping(model.place(), different)));
         }
         return whole;
     }

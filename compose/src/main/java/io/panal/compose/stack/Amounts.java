@@ -31,8 +31,8 @@ final class Amounts {
         Limit limit = amounts.limit();
         Resources kept = amounts.kept();
         return new ResourceRequirements(
-                Optional.of(limit).filter(own -> !own.equals(new Limit(0, 0, 0))),
-                Optional.of(kept).filter(own -> !own.equals(new Resources(0, 0, List.of()))),
+                Optional.of(limit).filter(limits -> !limits.equals(new Limit(0, 0, 0))),
+                Optional.of(kept).filter(reserved -> !reserved.equals(new Resources(0, 0, List.of()))),
                 amounts.swapBeside(limit.memoryBytes()),
                 service.number("mem_swappiness"));
     }
@@ -49,7 +49,7 @@ final class Amounts {
 
     /// `cpu_quota` microseconds of each `cpu_period`.
     private Optional<Long> quota() {
-        long period = service.number("cpu_period").filter(own -> own > 0).orElse(USUAL_CPU_PERIOD);
+        long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(USUAL_CPU_PERIOD);
         return service.number("cpu_quota")
                 .filter(quota -> quota > 0)
                 .map(quota -> BigInteger.valueOf(quota)

@@ -110,13 +110,13 @@ final class BindMounts {
     /// A writable mount of the same path, or of one above or below it, in any service. `/` and the like do not
     /// count.
     private Optional<ProjectPart> writer(ProjectPart mount) {
-        String own = source(mount);
+        String hostPath = source(mount);
         return Stream.of("services", "jobs")
                 .flatMap(kind -> project.root().named(kind).values().stream())
                 .flatMap(other -> other.parts("volumes").stream())
                 .filter(other -> other.text("type").orElse("").equals("bind") && !other.says("read_only"))
-                .filter(other -> isInside(source(other), own)
-                        || (isInside(own, source(other)) && !SystemPaths.ALL.contains(source(other))))
+                .filter(other -> isInside(source(other), hostPath)
+                        || (isInside(hostPath, source(other)) && !SystemPaths.ALL.contains(source(other))))
                 .findFirst();
     }
 

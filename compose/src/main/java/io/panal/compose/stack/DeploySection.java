@@ -64,16 +64,16 @@ final class DeploySection {
         if (!deploy.has(key)) {
             return Optional.empty();
         }
-        ProjectPart own = deploy.part(key);
+        ProjectPart section = deploy.part(key);
         return Optional.of(new UpdateConfig(
-                own.number("parallelism").orElse(1L),
-                own.duration("delay").filter(delay -> !delay.isZero()),
-                own.choice("failure_action", List.of(FailureAction.values()), FailureAction::word)
+                section.number("parallelism").orElse(1L),
+                section.duration("delay").filter(delay -> !delay.isZero()),
+                section.choice("failure_action", List.of(FailureAction.values()), FailureAction::word)
                         .orElse(FailureAction.PAUSE),
-                own.duration("monitor").filter(time -> !time.isZero()),
-                own.read("max_failure_ratio", "a number from 0 to 1", DeploySection::share)
+                section.duration("monitor").filter(time -> !time.isZero()),
+                section.read("max_failure_ratio", "a number from 0 to 1", DeploySection::share)
                         .orElse(0.0),
-                own.choice("order", List.of(Order.values()), Order::word).orElse(Order.STOP_FIRST)));
+                section.choice("order", List.of(Order.values()), Order::word).orElse(Order.STOP_FIRST)));
     }
 
     private static Optional<Double> share(String text) {
@@ -87,7 +87,7 @@ final class DeploySection {
         var _ = constraints(placement);
         List<String> constraints = new ArrayList<>(placement.texts("constraints"));
         pin.map(StackPlan.Pin::constraint)
-                .filter(own -> !constraints.contains(own))
+                .filter(rule -> !constraints.contains(rule))
                 .ifPresent(constraints::add);
         List<Preference> preferences = placement.parts("preferences").stream()
                 .map(part -> new Preference(part.text("spread").map(Spread::new)))

@@ -29,14 +29,15 @@ final class Extensions {
     private static Map<String, Dependency> dependencies(
             ProjectPart service, Project project, Predicate<String> isThere) {
         Map<String, Dependency> dependencies = new TreeMap<>();
-        service.named("depends_on").forEach((name, own) -> {
-            boolean isRequired = own.flag("required").orElse(true);
-            Condition condition = own.choice("condition", List.of(Condition.values()), Condition::word)
+        service.named("depends_on").forEach((name, dependency) -> {
+            boolean isRequired = dependency.flag("required").orElse(true);
+            Condition condition = dependency
+                    .choice("condition", List.of(Condition.values()), Condition::word)
                     .orElse(Condition.SERVICE_STARTED);
             if (isThere.test(name)) {
                 dependencies.put(
                         project.serviceName(name),
-                        new Dependency(condition, Optional.of(isRequired), own.says("restart")));
+                        new Dependency(condition, Optional.of(isRequired), dependency.says("restart")));
             } else if (isRequired) {
                 service.part("depends_on").refuse(name, "the stack has no service with this name");
             } else {
@@ -75,11 +76,11 @@ final class Extensions {
         schedules.forEach(Extensions::check);
         return schedules.stream()
                 .findFirst()
-                .map(own -> new Schedule(
-                        own.text("cron").orElse(""),
-                        own.text("timezone").orElse(""),
+                .map(schedule -> new Schedule(
+                        schedule.text("cron").orElse(""),
+                        schedule.text("timezone").orElse(""),
                         Optional.empty(),
-                        own.read("missed_fires", "one or skip", Extensions::missed)));
+                        schedule.read("missed_fires", "one or skip", Extensions::missed)));
     }
 
     private static void check(ProjectPart schedule) {

@@ -29,7 +29,10 @@ final class HostOptions {
 
     private static String shared(ProjectPart service, String key, List<String> known) {
         String what = String.join(" or ", known) + "; services cannot share it with each other";
-        return service.read(key, what, word -> Optional.of(word).filter(own -> own.isEmpty() || known.contains(own)))
+        return service.read(
+                        key,
+                        what,
+                        word -> Optional.of(word).filter(choice -> choice.isEmpty() || known.contains(choice)))
                 .orElse("");
     }
 

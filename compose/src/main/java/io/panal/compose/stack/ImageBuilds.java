@@ -40,66 +40,68 @@ final class ImageBuilds {
                             .formatted(image));
             return Optional.empty();
         }
-        ProjectPart own = service.part("build");
+        ProjectPart section = service.part("build");
         String tagged = ImageNames.tagged(ImageNames.familiar(image));
         var build = new ImageBuild(
                 tagged,
-                own.text("context").orElse(""),
-                own.text("dockerfile").orElse("Dockerfile"),
-                own.text("dockerfile_inline"),
+                section.text("context").orElse(""),
+                section.text("dockerfile").orElse("Dockerfile"),
+                section.text("dockerfile_inline"),
                 parameters(tagged, service),
                 service.place("build"));
-        checkKeys(own);
-        checkFiles(build, own, client);
+        checkKeys(section);
+        checkFiles(build, section, client);
         return Optional.of(build);
     }
 
-    private static void checkKeys(ProjectPart own) {
-        IGNORED.stream().filter(own::has).forEach(key -> own.remark(key, "it has no effect on the build of a stack"));
-        REFUSED.stream().filter(own::has).forEach(key -> own.refuse(key, INSTEAD));
-        if (own.says("privileged")) {
-            own.refuse("privileged", INSTEAD);
+    private static void checkKeys(ProjectPart section) {
+        IGNORED.stream()
+                .filter(section::has)
+                .forEach(key -> section.remark(key, "it has no effect on the build of a stack"));
+        REFUSED.stream().filter(section::has).forEach(key -> section.refuse(key, INSTEAD));
+        if (section.says("privileged")) {
+            section.refuse("privileged", INSTEAD);
         }
-        if (own.texts("platforms").size() > 1) {
-            own.refuse("platforms", "a stack builds for one platform: name only that of the nodes");
+        if (section.texts("platforms").size() > 1) {
+            section.refuse("platforms", "a stack builds for one platform: name only that of the nodes");
         }
     }
 
-    private static void checkFiles(ImageBuild build, ProjectPart own, ClientHost client) {
+    private static void checkFiles(ImageBuild build, ProjectPart section, ClientHost client) {
         if (build.isRemote()) {
-            build.inline().ifPresent(_ -> own.refuse("dockerfile_inline", "it needs a `context` on this host"));
+            build.inline().ifPresent(_ -> section.refuse("dockerfile_inline", "it needs a `context` on this host"));
         } else if (!client.exists(build.context())) {
-            own.refuse("context", "%s does not exist: correct the path".formatted(build.context()));
+            section.refuse("context", "%s does not exist: correct the path".formatted(build.context()));
         } else if (build.inline().isEmpty() && !client.exists(build.dockerfilePath())) {
-            own.refuse(
+            section.refuse(
                     "dockerfile",
                     "%s does not exist: create it, or correct the path".formatted(build.dockerfilePath()));
         }
     }
 
     private static List<Map.Entry<String, String>> parameters(String image, ProjectPart service) {
-        ProjectPart own = service.part("build");
+        ProjectPart section = service.part("build");
         List<Map.Entry<String, String>> all = new ArrayList<>();
         all.add(Map.entry("t", image));
-        own.texts("tags").forEach(tag -> all.add(Map.entry("t", tag)));
-        all.add(Map.entry("buildargs", json(arguments(own))));
-        all.add(Map.entry("labels", json(own.pairs("labels"))));
-        all.add(Map.entry("nocache", Boolean.toString(own.says("no_cache"))));
-        all.add(Map.entry("pull", Boolean.toString(own.says("pull"))));
-        own.text("target").ifPresent(stage -> all.add(Map.entry("target", stage)));
-        own.text("network").ifPresent(network -> all.add(Map.entry("networkmode", network)));
-        own.size("shm_size").ifPresent(bytes -> all.add(Map.entry("shmsize", bytes.toString())));
-        own.texts("extra_hosts").forEach(host -> all.add(Map.entry("extrahosts", host.replaceFirst("=", ":"))));
+        section.texts("tags").forEach(tag -> all.add(Map.entry("t", tag)));
+        all.add(Map.entry("buildargs", json(arguments(section))));
+        all.add(Map.entry("labels", json(section.pairs("labels"))));
+        all.add(Map.entry("nocache", Boolean.toString(section.says("no_cache"))));
+        all.add(Map.entry("pull", Boolean.toString(section.says("pull"))));
+        section.text("target").ifPresent(stage -> all.add(Map.entry("target", stage)));
+        section.text("network").ifPresent(network -> all.add(Map.entry("networkmode", network)));
+        section.size("shm_size").ifPresent(bytes -> all.add(Map.entry("shmsize", bytes.toString())));
+        section.texts("extra_hosts").forEach(host -> all.add(Map.entry("extrahosts", host.replaceFirst("=", ":"))));
         service.text("platform")
-                .or(() -> own.texts("platforms").stream().findFirst())
+                .or(() -> section.texts("platforms").stream().findFirst())
                 .ifPresent(platform -> all.add(Map.entry("platform", platform)));
         return all;
     }
 
     /// An argument without a value keeps the Dockerfile's default.
-    private static Map<String, String> arguments(ProjectPart own) {
-        Map<String, String> arguments = new TreeMap<>(own.pairs("args"));
-        arguments.keySet().removeIf(name -> !own.part("args").has(name));
+    private static Map<String, String> arguments(ProjectPart section) {
+        Map<String, String> arguments = new TreeMap<>(section.pairs("args"));
+        arguments.keySet().removeIf(name -> !section.part("args").has(name));
         return arguments;
     }
 

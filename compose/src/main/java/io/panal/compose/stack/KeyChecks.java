@@ -51,8 +51,8 @@ final class KeyChecks {
     private void note(Mapping.Entry entry, String key, String path) {
         Optional<Treatment> treatment = Treatments.of(key);
         treatment
-                .filter(own -> says(entry.value(), own))
-                .ifPresent(own -> tell(own.kind(), new Problem(entry.place(), path, own.words())));
+                .filter(rule -> says(entry.value(), rule))
+                .ifPresent(rule -> tell(rule.kind(), new Problem(entry.place(), path, rule.words())));
         if (Treatments.isPart(key)) {
             look(entry.value(), key, path);
         } else if (treatment.isEmpty()) {

@@ -25,7 +25,7 @@ final class ManagerRules {
     static void check(ServiceSpec spec, Map<String, List<VolumeUse>> mounted, Project project) {
         String name = Stream.of("services", "jobs")
                 .flatMap(section -> project.root().named(section).keySet().stream())
-                .filter(own -> project.serviceName(own).equals(spec.name()))
+                .filter(key -> project.serviceName(key).equals(spec.name()))
                 .findFirst()
                 .orElseThrow();
         String kind = project.root().part("services").has(name) ? "services" : "jobs";

@@ -14,9 +14,9 @@ final class MemoryMounts {
     private MemoryMounts() {}
 
     static Mount ofVolume(ProjectPart part) {
-        ProjectPart own = part.part("tmpfs");
-        var options =
-                new TmpfsOptions(own.size("size").orElse(0L), own.mode("mode").orElse(0), List.of());
+        ProjectPart tmpfs = part.part("tmpfs");
+        var options = new TmpfsOptions(
+                tmpfs.size("size").orElse(0L), tmpfs.mode("mode").orElse(0), List.of());
         return mount(part.text("target").orElse(""), part.says("read_only"), options);
     }
 
@@ -61,7 +61,7 @@ final class MemoryMounts {
                 "",
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(options).filter(own -> !own.equals(NO_OPTIONS)),
+                Optional.of(options).filter(tmpfsOptions -> !tmpfsOptions.equals(NO_OPTIONS)),
                 Optional.empty());
     }
 }

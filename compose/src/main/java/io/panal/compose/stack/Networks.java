@@ -98,9 +98,9 @@ final class Networks {
             }
         });
         part.named("networks")
-                .forEach((name, own) -> project.networks()
+                .forEach((name, attachment) -> project.networks()
                         .referred(name, part.part("networks"), name)
-                        .ifPresent(_ -> targets.add(target(project.networks().fullName(name), own, names))));
+                        .ifPresent(_ -> targets.add(target(project.networks().fullName(name), attachment, names))));
         return targets.stream()
                 .sorted(Comparator.comparing(NetworkTarget::target))
                 .toList();
@@ -112,10 +112,10 @@ final class Networks {
                 : "services cannot share the network of another container: connect both to the same network, and use their names";
     }
 
-    private static NetworkTarget target(String network, ProjectPart own, List<String> names) {
-        List<String> aliases = new ArrayList<>(own.texts("aliases"));
+    private static NetworkTarget target(String network, ProjectPart attachment, List<String> names) {
+        List<String> aliases = new ArrayList<>(attachment.texts("aliases"));
         if (!NetworkSpec.OF_NODE.contains(network)) {
-            boolean hasItsName = own.flag("use_service_name_alias").orElse(true);
+            boolean hasItsName = attachment.flag("use_service_name_alias").orElse(true);
             aliases.addAll(hasItsName ? names : names.subList(0, names.size() - 1));
         }
         return new NetworkTarget(network, aliases.stream().distinct().toList(), Map.of());

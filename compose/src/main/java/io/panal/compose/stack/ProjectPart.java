@@ -181,11 +181,11 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
     SequencedMap<String, ProjectPart> named(String key) {
         SequencedMap<String, ProjectPart> named = new LinkedHashMap<>();
         values(key).forEach((name, tree) -> {
-            String own = below(key) + "." + name;
+            String keyPath = below(key) + "." + name;
             Tree filled = tree instanceof Scalar scalar && scalar.isNull()
                     ? new Mapping(part(key).place(name), new LinkedHashMap<>())
                     : tree;
-            mapping(filled, own).ifPresent(part -> named.put(name, part));
+            mapping(filled, keyPath).ifPresent(part -> named.put(name, part));
         });
         return named;
     }
@@ -212,19 +212,19 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
         return mapping.at(key).filter(tree -> !(tree instanceof Scalar scalar && scalar.isNull()));
     }
 
-    private Optional<Scalar> scalar(Tree tree, String own) {
+    private Optional<Scalar> scalar(Tree tree, String keyPath) {
         if (tree instanceof Scalar scalar) {
             return Optional.of(scalar);
         }
-        findings.refuse(new Problem(tree.place(), own, "expected a single value"));
+        findings.refuse(new Problem(tree.place(), keyPath, "expected a single value"));
         return Optional.empty();
     }
 
-    private Optional<ProjectPart> mapping(Tree tree, String own) {
+    private Optional<ProjectPart> mapping(Tree tree, String keyPath) {
         if (tree instanceof Mapping found) {
-            return Optional.of(new ProjectPart(found, own, findings));
+            return Optional.of(new ProjectPart(found, keyPath, findings));
         }
-        findings.refuse(new Problem(tree.place(), own, "expected a mapping"));
+        findings.refuse(new Problem(tree.place(), keyPath, "expected a mapping"));
         return Optional.empty();
     }
 

@@ -35,12 +35,12 @@ final class RestartSection {
         return policy.flatMap(RestartPolicy::condition).orElse(Condition.ANY);
     }
 
-    private static RestartPolicy policy(ProjectPart own) {
+    private static RestartPolicy policy(ProjectPart section) {
         return new RestartPolicy(
-                own.choice("condition", List.of(Condition.values()), Condition::word),
-                own.duration("delay"),
-                own.number("max_attempts"),
-                own.duration("window"));
+                section.choice("condition", List.of(Condition.values()), Condition::word),
+                section.duration("delay"),
+                section.number("max_attempts"),
+                section.duration("window"));
     }
 
     private static Optional<RestartPolicy> simple(ProjectPart service) {

@@ -109,7 +109,7 @@ final class StackPorts {
         if (address.equals(Optional.of("::1")) && protocol(part) == Protocol.UDP) {
             part.refuse("host_ip", "UDP ports cannot be published on ::1: use 127.0.0.1");
         }
-        return address.map(own -> PortConfig.nameOn(name, own)).orElse(name);
+        return address.map(ip -> PortConfig.nameOn(name, ip)).orElse(name);
     }
 
     private static Optional<Range> range(ProjectPart part, String key) {

@@ -79,14 +79,14 @@ final class TaskContainers {
         if (!service.has("healthcheck")) {
             return Optional.empty();
         }
-        ProjectPart own = service.part("healthcheck");
+        ProjectPart check = service.part("healthcheck");
         return Optional.of(new HealthConfig(
-                own.says("disable") ? List.of("NONE") : own.texts("test"),
-                own.duration("interval"),
-                own.duration("timeout"),
-                own.duration("start_period"),
-                own.duration("start_interval"),
-                own.number("retries").orElse(0L).intValue()));
+                check.says("disable") ? List.of("NONE") : check.texts("test"),
+                check.duration("interval"),
+                check.duration("timeout"),
+                check.duration("start_period"),
+                check.duration("start_interval"),
+                check.number("retries").orElse(0L).intValue()));
     }
 
     /// Compose writes `name=address`; `/etc/hosts` has the address first.
@@ -105,7 +105,7 @@ final class TaskContainers {
 
     private static Optional<DnsConfig> names(ProjectPart service) {
         var names = new DnsConfig(service.texts("dns"), service.texts("dns_search"), service.texts("dns_opt"));
-        return Optional.of(names).filter(own -> !own.equals(new DnsConfig(List.of(), List.of(), List.of())));
+        return Optional.of(names).filter(dns -> !dns.equals(new DnsConfig(List.of(), List.of(), List.of())));
     }
 
     private static List<Ulimit> ulimits(ProjectPart service) {

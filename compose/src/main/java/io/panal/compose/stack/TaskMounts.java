@@ -44,21 +44,21 @@ final class TaskMounts {
 
     private static Optional<Mount> volume(ProjectPart part, Project project) {
         ProjectObjects volumes = project.volumes();
-        ProjectPart own = part.part("volume");
+        ProjectPart section = part.part("volume");
         String source = part.text("source").orElse("");
         if (source.isEmpty()) {
             var options = new VolumeOptions(
-                    own.says("nocopy"),
-                    ProjectLabels.ofMount(own, Optional.empty(), project),
-                    own.text("subpath").orElse(""),
+                    section.says("nocopy"),
+                    ProjectLabels.ofMount(section, Optional.empty(), project),
+                    section.text("subpath").orElse(""),
                     Optional.empty());
             return Optional.of(volume(part, "", options));
         }
         return volumes.referred(source, part, "source").map(definition -> {
             Map<String, String> labels = ProjectLabels.ofMount(
-                    own, Optional.of(definition).filter(found -> !ProjectObjects.isOutside(found)), project);
+                    section, Optional.of(definition).filter(found -> !ProjectObjects.isOutside(found)), project);
             var options = new VolumeOptions(
-                    own.says("nocopy"), labels, own.text("subpath").orElse(""), driver(definition));
+                    section.says("nocopy"), labels, section.text("subpath").orElse(""), driver(definition));
             return volume(part, volumes.fullName(source), options);
         });
     }
@@ -72,7 +72,7 @@ final class TaskMounts {
                 part.says("read_only"),
                 "",
                 Optional.empty(),
-                Optional.of(options).filter(own -> !name.isEmpty() || !own.equals(NO_OPTIONS)),
+                Optional.of(options).filter(given -> !name.isEmpty() || !given.equals(NO_OPTIONS)),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -87,6 +87,6 @@ final class TaskMounts {
                             .formatted(driver.name()));
         }
         return Optional.of(driver)
-                .filter(own -> !own.name().isEmpty() || !own.options().isEmpty());
+                .filter(given -> !given.name().isEmpty() || !given.options().isEmpty());
     }
 }

@@ -33,12 +33,12 @@ record KeyLines(int number, int column) {
         }
         if (node instanceof MappingNode mapping) {
             for (NodeTuple tuple : mapping.getValue()) {
-                String own = Treatments.below(above, ((ScalarNode) tuple.getKeyNode()).getValue());
-                if (own.equals(path)) {
+                String keyPath = Treatments.below(above, ((ScalarNode) tuple.getKeyNode()).getValue());
+                if (keyPath.equals(path)) {
                     Mark mark = tuple.getKeyNode().getStartMark().orElseThrow();
                     found.add(new KeyLines(mark.getLine() + 1, mark.getColumn()));
                 }
-                collect(tuple.getValueNode(), own, path, found);
+                collect(tuple.getValueNode(), keyPath, path, found);
             }
         }
     }

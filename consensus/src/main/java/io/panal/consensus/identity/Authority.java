@@ -83,10 +83,10 @@ public final class Authority {
 
     /// Programs compute this id in different ways, and a node finds a certificate's root by it.
     private static SubjectKeyIdentifier keyId(X509Certificate root) throws IOException, GeneralSecurityException {
-        byte[] own = root.getExtensionValue(Extension.subjectKeyIdentifier.getId());
-        return own == null
+        byte[] keyId = root.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        return keyId == null
                 ? new JcaX509ExtensionUtils().createSubjectKeyIdentifier(root.getPublicKey())
-                : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(own));
+                : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(keyId));
     }
 
     /// Signs another root, so that nodes that trust only this one accept certificates of the other.

@@ -71,8 +71,8 @@ public final class CertificateFiles {
                 root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
         return roots.stream().filter(claimsRoot).allMatch(root -> isSigned(root, root))
                 && roots.stream()
-                        .anyMatch(
-                                root -> claimsRoot.test(root) || chain.stream().anyMatch(own -> isSigned(own, root)));
+                        .anyMatch(root -> claimsRoot.test(root)
+                                || chain.stream().anyMatch(certificate -> isSigned(certificate, root)));
     }
 
     static boolean isSigned(X509Certificate certificate, X509Certificate by) {

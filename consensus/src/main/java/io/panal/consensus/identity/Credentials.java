@@ -55,7 +55,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
             }
         }
         // After a rotation, the chain may end with the former root's signature of the present one.
-        return chain.stream().anyMatch(own -> roots.stream().anyMatch(root -> CertificateFiles.isSigned(own, root)));
+        return chain.stream()
+                .anyMatch(certificate -> roots.stream().anyMatch(root -> CertificateFiles.isSigned(certificate, root)));
     }
 
     public X509Certificate certificate() {

@@ -136,10 +136,10 @@ public final class Identity {
             checkName(chain[0], now.credentials);
         }
 
-        private void checkName(X509Certificate certificate, Credentials own) throws CertificateException {
+        private void checkName(X509Certificate certificate, Credentials credentials) throws CertificateException {
             NodeName peer = NodeName.of(certificate)
                     .orElseThrow(() -> new CertificateException("the peer's certificate names no node"));
-            if (!peer.clusterId().equals(own.name().clusterId())) {
+            if (!peer.clusterId().equals(credentials.name().clusterId())) {
                 throw new CertificateException("the peer belongs to another swarm: " + peer.clusterId());
             }
             if (wanted.isPresent() && peer.role() != wanted.get()) {

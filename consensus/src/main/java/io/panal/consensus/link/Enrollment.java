@@ -41,7 +41,8 @@ public interface Enrollment {
         public Optional<NodeName> formerName(List<X509Certificate> roots) {
             return former.stream()
                     .findFirst()
-                    .filter(own -> own.getPublicKey().equals(key) && Credentials.isIssued(former, roots))
+                    .filter(certificate ->
+                            certificate.getPublicKey().equals(key) && Credentials.isIssued(former, roots))
                     .flatMap(NodeName::of);
         }
     }

@@ -73,8 +73,8 @@ public final class Generations {
     /// Handles another manager's statement about its generation.
     ///
     /// @return whether its generation is proven and newer than this manager's, which then has to stop
-    boolean isOvertaken(long own, long said, byte[] proof) {
-        if (said <= own || !isProven(statement(said), proof)) {
+    boolean isOvertaken(long generation, long said, byte[] proof) {
+        if (said <= generation || !isProven(statement(said), proof)) {
             return false;
         }
         outcast.accept(said);

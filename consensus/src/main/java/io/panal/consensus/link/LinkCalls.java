@@ -73,16 +73,16 @@ final class LinkCalls {
     ///
     /// A follower asks the leader itself, because the leader's firewall admits only nodes.
     byte[] enroll(Caller caller, byte[] request) throws IOException {
-        IssuedCertificate own = enrolled(caller.remoteAddress(), request);
-        if (own instanceof IssuedCertificate.Elsewhere(String leader)) {
+        IssuedCertificate issued = enrolled(caller.remoteAddress(), request);
+        if (issued instanceof IssuedCertificate.Elsewhere(String leader)) {
             try {
                 return managers.relay(leader, caller.remoteAddress(), request).encoded();
             } catch (IOException _) {
                 // The node may reach a leader that this manager does not.
-                return own.encoded();
+                return issued.encoded();
             }
         }
-        return own.encoded();
+        return issued.encoded();
     }
 
     /// Enrolls a node that has asked another manager.

@@ -252,11 +252,11 @@ public final class ManagerLinks implements AutoCloseable {
     private boolean announced(Consensus consensus, String nodeId, String address, Generations generations)
             throws IOException {
         Member self = consensus.self();
-        long own = consensus.generation();
-        byte[] proof = generations.proof(own);
+        long localGeneration = consensus.generation();
+        byte[] proof = generations.proof(localGeneration);
         byte[] announcement = LinkProtocol.bytes(out -> {
             LinkProtocol.writeText(out, self.address());
-            out.writeLong(own);
+            out.writeLong(localGeneration);
             LinkProtocol.writeBytes(out, proof);
         });
         LinkClient.Answer answer = answered(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
@@ -268,17 +268,17 @@ public final class ManagerLinks implements AutoCloseable {
         long said = in.readLong();
         Map<String, String> addresses = addresses(in);
         Optional<MemberSet> membership = LinkProtocol.readMembership(in);
-        if (generations.isOvertaken(own, said, LinkProtocol.readBytes(in))) {
+        if (generations.isOvertaken(localGeneration, said, LinkProtocol.readBytes(in))) {
             return true;
         }
-        if (said > own || (said < own && proof.length == 0)) {
+        if (said > localGeneration || (said < localGeneration && proof.length == 0)) {
             throw new IOException("cannot prove generation %d to a manager of generation %d"
-                    .formatted(Math.max(own, said), Math.min(own, said)));
+                    .formatted(Math.max(localGeneration, said), Math.min(localGeneration, said)));
         }
         // Another node may answer at a member's address.
         boolean isMember =
                 answer.by().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.holds(nodeId);
-        if (said == own && isMember) {
+        if (said == localGeneration && isMember) {
             addresses.forEach(consensus::hearAddress);
             membership.ifPresent(heard -> consensus.hear(nodeId, heard));
         }

@@ -28,7 +28,7 @@ public final class NodeConnections extends ServerTransportFilter {
 
     private final Map<InetSocketAddress, Connection> open = new ConcurrentHashMap<>();
 
-    private record Connection(String nodeId, InetSocketAddress own) {}
+    private record Connection(String nodeId, InetSocketAddress localAddress) {}
 
     /// @param heard how long ago the node's kernel last answered
     public record Peer(String nodeId, InetAddress address, Duration heard) {}
@@ -47,8 +47,8 @@ public final class NodeConnections extends ServerTransportFilter {
     public Attributes transportReady(Attributes attributes) {
         NodeName.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)).ifPresent(peer -> {
             if (attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress other
-                    && attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress own) {
-                open.put(other, new Connection(peer.nodeId(), own));
+                    && attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress localAddress) {
+                open.put(other, new Connection(peer.nodeId(), localAddress));
             }
         });
         return attributes;
@@ -70,7 +70,7 @@ public final class NodeConnections extends ServerTransportFilter {
         for (var each : open.entrySet()) {
             InetSocketAddress other = each.getKey();
             Connection connection = each.getValue();
-            sockets.sinceLastSegment(connection.own(), other)
+            sockets.sinceLastSegment(connection.localAddress(), other)
                     .ifPresent(heard -> peers.add(new Peer(connection.nodeId(), other.getAddress(), heard)));
         }
         return peers;

@@ -37,14 +37,14 @@ public final class NodeKeys {
     }
 
     public NodeFacts.Keys facts(Assignments.Trust wanted, boolean canIssue) {
-        Credentials own = identity.credentials();
-        Node.TlsInfo present = TlsFacts.of(own);
+        Credentials credentials = identity.credentials();
+        Node.TlsInfo present = TlsFacts.of(credentials);
         return new NodeFacts.Keys(
-                own.name().role() == NodeRole.MANAGER ? Node.Role.MANAGER : Node.Role.WORKER,
+                credentials.name().role() == NodeRole.MANAGER ? Node.Role.MANAGER : Node.Role.WORKER,
                 new NodeFacts.Validity(
-                        own.certificate().getNotBefore().toInstant(),
-                        own.renewAt(chance),
-                        own.certificate().getNotAfter().toInstant()),
+                        credentials.certificate().getNotBefore().toInstant(),
+                        credentials.renewAt(chance),
+                        credentials.certificate().getNotAfter().toInstant()),
                 isExposed.get()
                         || !(wanted.issuer().isEmpty() || wanted.issuer().equals(present.certIssuerPublicKey())),
                 !wanted.roots().isEmpty() && !wanted.roots().equals(present.trustRoot()),

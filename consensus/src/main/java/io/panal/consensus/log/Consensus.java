@@ -254,7 +254,9 @@ public final class Consensus implements AutoCloseable {
             throw startFailure(e);
         }
         PauseMonitor.stop(server);
-        division().ifPresent(own -> forEachAddress(List.copyOf(own.getRaftConf().getCurrentPeers())));
+        division()
+                .ifPresent(division ->
+                        forEachAddress(List.copyOf(division.getRaftConf().getCurrentPeers())));
         watch.begin();
         elections.begin();
     }
@@ -337,7 +339,7 @@ public final class Consensus implements AutoCloseable {
     /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
     /// with the next entry, or after 10 ms.
     public void announceCommits() {
-        division().ifPresent(own -> notes.hurry(own.getRaftLog().getLastCommittedIndex()));
+        division().ifPresent(division -> notes.hurry(division.getRaftLog().getLastCommittedIndex()));
     }
 
     /// Adds a node; it votes once it has received the log. Blocks for up to a minute; may be repeated.
@@ -373,26 +375,28 @@ public final class Consensus implements AutoCloseable {
 
     /// The members, and which of them answer; unknown unless this member leads.
     public Voters voters() {
-        return division().map(own -> MemberList.voters(own, generation())).orElse(Voters.UNKNOWN);
+        return division()
+                .map(division -> MemberList.voters(division, generation()))
+                .orElse(Voters.UNKNOWN);
     }
 
     /// Writes empty entries until a majority of these members has committed one, or the time is over.
     ///
     /// @return the members that have
     public Set<Id<Node>> callRoll(List<Id<Node>> members, Duration limit) throws InterruptedException {
-        Optional<RaftServer.Division> own = division();
+        Optional<RaftServer.Division> division = division();
         Set<Id<Node>> present = Set.of();
-        if (own.isEmpty() || !isLeader()) {
+        if (division.isEmpty() || !isLeader()) {
             return present;
         }
-        long index = own.get().getRaftLog().getNextIndex();
+        long index = division.get().getRaftLog().getNextIndex();
         Deadline end = Deadline.after(limit);
         for (long millis = 20;
                 !Voters.isMajority(present, members) && !end.isOver() && readBarrier(end.left());
                 millis = Math.min(2 * millis, 300)) {
             announceCommits();
             Thread.sleep(millis);
-            present = MemberList.committing(own.get(), index);
+            present = MemberList.committing(division.get(), index);
         }
         return present;
     }

@@ -106,7 +106,7 @@ final class Elections implements AutoCloseable {
             case Candidacy.ProbeLeader(Id<Node> node) ->
                 Thread.ofVirtual().name("probe").start(() -> loop.tell(new Candidacy.LeaderProbed(node, probe(node))));
             case Candidacy.Forget(Id<Node> leader) ->
-                division.get().ifPresent(own -> RatisInternals.forgetLeader(own, leader.value()));
+                division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
             case Candidacy.AnswerPreVotes _ ->
                 preVotes.getAndSet(new CountDownLatch(1)).countDown();
             case Candidacy.StartElection _ -> division.get().ifPresent(RatisInternals::startElection);

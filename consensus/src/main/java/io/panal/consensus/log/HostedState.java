@@ -214,7 +214,7 @@ final class HostedState extends BaseStateMachine {
         long outdated =
                 Math.max(snapshotIndex, last.getIndex() - retention.get().snapshotEntries());
         Optional<SnapshotDraft> written =
-                draft.getAndSet(Optional.empty()).filter(own -> own.isUsable(outdated, keys.keys()));
+                draft.getAndSet(Optional.empty()).filter(snapshot -> snapshot.isUsable(outdated, keys.keys()));
         try (SnapshotDraft next = written.isPresent() ? written.get() : drafted(last)) {
             if (written.isEmpty()) {
                 next.write();

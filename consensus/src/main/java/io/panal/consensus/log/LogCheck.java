@@ -30,9 +30,9 @@ final class LogCheck {
 
     /// @throws DamagedLogException for the first file that is damaged or missing
     static void verify(ConsensusSettings settings) throws IOException {
-        for (Path own : List.of(settings.keys(), settings.memberName(), settings.generation())) {
-            if (load(own).isEmpty() && (own.equals(settings.keys()) || own.equals(settings.memberName()))) {
-                throw new DamagedLogException(own, "it is missing");
+        for (Path path : List.of(settings.keys(), settings.memberName(), settings.generation())) {
+            if (load(path).isEmpty() && (path.equals(settings.keys()) || path.equals(settings.memberName()))) {
+                throw new DamagedLogException(path, "it is missing");
             }
         }
         dropIfUnreadable(settings.addresses());

@@ -65,8 +65,8 @@ final class MemberWatch implements MemberEvents {
         if (!ended) {
             consensus
                     .division()
-                    .filter(own -> own.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
-                    .ifPresent(own -> extent.note(own.getRaftLog()));
+                    .filter(division -> division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
+                    .ifPresent(division -> extent.note(division.getRaftLog()));
         }
         ended = true;
         LockSupport.unpark(watch);

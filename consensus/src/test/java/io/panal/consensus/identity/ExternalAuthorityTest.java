@@ -40,11 +40,11 @@ class ExternalAuthorityTest {
 
     @BeforeEach
     void serve() throws Exception {
-        KeyPair own = SigningRequest.newKey();
+        KeyPair keyPair = SigningRequest.newKey();
         var certificate = root.issue(
-                new SigningRequest(own.getPublic()), new NodeName("localhost", NodeRole.WORKER, "ca"), now, DAY);
+                new SigningRequest(keyPair.getPublic()), new NodeName("localhost", NodeRole.WORKER, "ca"), now, DAY);
         var identity =
-                new Identity(new Credentials(own.getPrivate(), List.of(certificate), List.of(root.certificate())));
+                new Identity(new Credentials(keyPair.getPrivate(), List.of(certificate), List.of(root.certificate())));
         var tls = SSLContext.getInstance("TLS");
         tls.init(new KeyManager[] {identity.keys()}, null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -441,7 +441,7 @@ class LinkTest {
         await("the session", () -> agent.heard.contains("connected " + first.address()));
         List<Duration> heard = new ArrayList<>(List.of(Duration.ZERO));
 
-        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             assertThat(first.links.connections().peers(sockets))
                     .extracting(NodeConnections.Peer::nodeId)
                     .contains("worker1");

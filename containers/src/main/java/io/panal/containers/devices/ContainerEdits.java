@@ -106,12 +106,12 @@ record ContainerEdits(JsonNode tree) {
             mount(specification.withArrayProperty("mounts"));
         }
         for (JsonNode hook : tree.path("hooks")) {
-            ObjectNode own = (ObjectNode) hook.deepCopy();
-            own.remove("hookName");
+            ObjectNode copy = (ObjectNode) hook.deepCopy();
+            copy.remove("hookName");
             specification
                     .withObjectProperty("hooks")
                     .withArrayProperty(text(hook, "hookName"))
-                    .add(own);
+                    .add(copy);
         }
         if (has("intelRdt")) {
             specification.withObjectProperty("linux").set("intelRdt", tree.path("intelRdt"));
@@ -158,9 +158,9 @@ record ContainerEdits(JsonNode tree) {
         }
         // If the container's user is not root, the device belongs to that user.
         for (String owner : List.of("uid", "gid")) {
-            JsonNode own = specification.path("process").path("user").path(owner);
-            if (wanted.has(owner) || own.asLong(0) > 0) {
-                device.set(owner, wanted.has(owner) ? wanted.path(owner) : own);
+            JsonNode id = specification.path("process").path("user").path(owner);
+            if (wanted.has(owner) || id.asLong(0) > 0) {
+                device.set(owner, wanted.has(owner) ? wanted.path(owner) : id);
             }
         }
         ObjectNode linux = specification.withObjectProperty("linux");

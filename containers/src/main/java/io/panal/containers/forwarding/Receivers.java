@@ -28,9 +28,9 @@ public final class Receivers {
     ///
     /// @param common options that all drivers accept
     public static Optional<String> mistake(String driver, Map<String, String> options, List<String> common) {
-        List<String> own = OPTIONS.getOrDefault(driver, List.of());
+        List<String> supported = OPTIONS.getOrDefault(driver, List.of());
         for (String option : new TreeSet<>(options.keySet())) {
-            if (!own.contains(option) && !common.contains(option)) {
+            if (!supported.contains(option) && !common.contains(option)) {
                 return Optional.of("unknown log opt '%s' for %s log driver".formatted(option, driver));
             }
         }

@@ -60,10 +60,10 @@ record SyslogForm(String format, int facility, String host, String tag) {
 
     String write(Receiver.Line line) {
         int priority = 8 * facility + (line.isError() ? ERROR : INFORMATIONAL);
-        long own = ProcessHandle.current().pid();
+        long pid = ProcessHandle.current().pid();
         return switch (format) {
             case "rfc3164" ->
-                "<%d>%s %s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), host, tag, own, line.text());
+                "<%d>%s %s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), host, tag, pid, line.text());
             case "rfc5424", "rfc5424micro" ->
                 "<%d>1 %s %s %s %d %s - %s\n"
                         .formatted(
@@ -71,10 +71,10 @@ record SyslogForm(String format, int facility, String host, String tag) {
                                 (format.equals("rfc5424") ? SECONDS : MICROSECONDS).format(line.time()),
                                 host,
                                 tag,
-                                own,
+                                pid,
                                 tag,
                                 line.text());
-            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), tag, own, line.text());
+            default -> "<%d>%s %s[%d]: %s\n".formatted(priority, STAMP.format(line.time()), tag, pid, line.text());
         };
     }
 }

@@ -38,17 +38,17 @@ public record LayerPacking(Compression compression, Optional<Integer> level, boo
     List<ImageLayer> layers(ImageStore store, ImageImport making, StoredImage image) throws IOException {
         List<ImageLayer> packed = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
-            Compression own = store.compression(layer.digest());
-            boolean stays = own == compression || (own != Compression.NONE && !isForced);
-            packed.add(stays ? layer : converted(store, making, layer, own));
+            Compression stored = store.compression(layer.digest());
+            boolean stays = stored == compression || (stored != Compression.NONE && !isForced);
+            packed.add(stays ? layer : converted(store, making, layer, stored));
         }
         return packed;
     }
 
-    private ImageLayer converted(ImageStore store, ImageImport making, ImageLayer layer, Compression own)
+    private ImageLayer converted(ImageStore store, ImageImport making, ImageLayer layer, Compression stored)
             throws IOException {
         try (InputStream blob = store.open(layer.digest(), 0);
-                InputStream archive = own == Compression.NONE ? blob : PlainArchive.of(blob)) {
+                InputStream archive = stored == Compression.NONE ? blob : PlainArchive.of(blob)) {
             ImageLayer packed = making.layer(out -> {
                 switch (compression) {
                     case NONE -> archive.transferTo(out);

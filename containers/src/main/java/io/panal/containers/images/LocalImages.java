@@ -101,7 +101,7 @@ public final class LocalImages {
                 && store.nameOf(name.digest().get().toString()).isEmpty()
                 && store.list().stream()
                         .anyMatch(image -> image.mayBelongTo(name.name())
-                                && image.names().stream().noneMatch(own -> own.contains("@")));
+                                && image.names().stream().noneMatch(imageName -> imageName.contains("@")));
     }
 
     /// The descriptor of a stored image for a registry: its manifest, or the index that contains it.

@@ -480,7 +480,7 @@ public final class Containers implements AutoCloseable {
                 .plan()
                 .process()
                 .user()
-                .or(() -> image.map(own -> own.configuration().process().user()))
+                .or(() -> image.map(stored -> stored.configuration().process().user()))
                 .orElse("");
         if (user.isEmpty()) {
             return Optional.empty();
@@ -495,7 +495,7 @@ public final class Containers implements AutoCloseable {
     /// As [#files], but read-only and without volumes.
     public <T> T ownFiles(String id, NetworkNamespace.Work<T> work) throws IOException {
         FileArchive.rehearse();
-        return files.own(tracked.known(id), work);
+        return files.inLayers(tracked.known(id), work);
     }
 
     /// As [#files], but only with the files that a container has written over its image. The container must not

@@ -110,7 +110,7 @@ final class Creation {
     private static Optional<HealthPlan> health(ContainerPlan plan, ImageConfiguration image) {
         return plan.host()
                 .health()
-                .map(own -> own.over(image.health().orElse(HealthPlan.OF_IMAGE)))
+                .map(check -> check.over(image.health().orElse(HealthPlan.OF_IMAGE)))
                 .or(image::health)
                 .filter(HealthPlan::isOn);
     }

@@ -99,7 +99,7 @@ final class Executions {
         var capabilities = plan.privileged()
                 ? Capabilities.of(allowingAll(), ofHost)
                 : strings(first.path("capabilities").path("bounding"));
-        var own = new RuntimeProcess(
+        var execProcess = new RuntimeProcess(
                 plan.arguments(),
                 RuntimeProcess.environment(
                         "", plan.terminal(), List.of(strings(first.path("env")), plan.environment())),
@@ -112,7 +112,7 @@ final class Executions {
                 plan.terminalSize());
         ObjectNode process = ((ObjectNode) first).deepCopy().without("consoleSize");
         return process.setAll(
-                own.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
+                execProcess.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
     }
 
     private static SecurityPlan allowingAll() {

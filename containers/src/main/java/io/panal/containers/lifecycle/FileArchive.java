@@ -205,11 +205,11 @@ public final class FileArchive {
                         ContainersException.Reason.INVALID,
                         "devices and pipes cannot be copied into a container: " + FileNames.shown(entry.name()));
         }
-        own(entry, target);
+        setOwner(entry, target);
     }
 
     /// Gives a file the owner, mode, capabilities and time of an entry.
-    static void own(TarEntry entry, Path target) throws IOException {
+    static void setOwner(TarEntry entry, Path target) throws IOException {
         if (entry.kind() == TarEntry.Kind.HARD_LINK) {
             return;
         }

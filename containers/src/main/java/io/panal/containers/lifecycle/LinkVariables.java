@@ -40,15 +40,15 @@ final class LinkVariables {
         if (links.isEmpty() && !Files.exists(path)) {
             return;
         }
-        List<String> own = environment(id);
+        List<String> ofLinked = environment(id);
         if (!Files.exists(path)) {
-            new DurableFile(path).save(JsonMapper.shared().writeValueAsBytes(own));
+            new DurableFile(path).save(JsonMapper.shared().writeValueAsBytes(ofLinked));
         }
         List<String> all = new ArrayList<>();
         for (Supervisor.Link link : links) {
             all.addAll(of(link, environment(link.otherId())));
         }
-        all.addAll(own);
+        all.addAll(ofLinked);
         Map<String, String> byName = new LinkedHashMap<>();
         all.forEach(pair -> byName.put(pair.split("=", 2)[0], pair));
         var specification = (ObjectNode) records.specification(id);

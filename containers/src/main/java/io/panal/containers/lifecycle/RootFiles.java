@@ -109,7 +109,7 @@ final class RootFiles {
     }
 
     /// The files that a commit would contain: read-only and without volumes.
-    <T> T own(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
+    <T> T inLayers(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
         Optional<T> done = container.state().isRunning() ? ofTask(container.id(), work) : Optional.empty();
         return done.isPresent() ? done.get() : mounted(frozen(active(container.id())), Map.of(), work);
     }

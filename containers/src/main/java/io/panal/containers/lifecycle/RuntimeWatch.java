@@ -139,8 +139,8 @@ public final class RuntimeWatch {
         return about(
                 container,
                 "the shim of container %s does not answer, so its state and health are unknown",
-                shim.map(own -> "on that node, run `kill -9 %d`, which ends its containers; services replace theirs"
-                                .formatted(own.pid()))
+                shim.map(process -> "on that node, run `kill -9 %d`, which ends its containers; services replace theirs"
+                                .formatted(process.pid()))
                         .orElse("end its shim on that node"));
     }
 

@@ -213,7 +213,7 @@ final class VolumeCopy {
                 Files.delete(target);
             }
             if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-                FileArchive.own(entry, target);
+                FileArchive.setOwner(entry, target);
             } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 return false;
             } else if (file.facts().isRegular()) {

@@ -75,8 +75,8 @@ public record ContainerDefaults(
     public ContainerLimits limits(ContainerLimits asked, boolean hasSharedMemory) {
         List<ContainerLimits.Ulimit> all = new ArrayList<>(asked.ulimits());
         ulimits.stream()
-                .filter(usual ->
-                        asked.ulimits().stream().noneMatch(own -> own.name().equals(usual.name())))
+                .filter(usual -> asked.ulimits().stream()
+                        .noneMatch(ulimit -> ulimit.name().equals(usual.name())))
                 .forEach(all::add);
         return new ContainerLimits(
                 asked.nanoCpus(),

@@ -125,7 +125,7 @@ public record IsolationPlan(
     }
 
     public boolean isOfHost(String namespace) {
-        return namespaces.filter(own -> own.ofHost().contains(namespace)).isPresent();
+        return namespaces.filter(modes -> modes.ofHost().contains(namespace)).isPresent();
     }
 
     /// Docker's default isolation.

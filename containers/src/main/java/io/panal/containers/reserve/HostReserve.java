@@ -111,19 +111,19 @@ public final class HostReserve {
         long before = killsOfHost;
         killsOfHost = groups.killedOnHost();
         if (killsOfHost == before
-                && kills.values().stream().allMatch(own -> own.forgotten().isOver())) {
+                && kills.values().stream().allMatch(tally -> tally.forgotten().isOver())) {
             return List.of();
         }
         Map<String, Kills> next = new HashMap<>();
         List<Condition> found = new ArrayList<>();
         for (Tenant tenant : running.get()) {
             long count = read(tenant, groups::killed);
-            Kills own = Optional.ofNullable(kills.get(tenant.group()))
+            Kills tally = Optional.ofNullable(kills.get(tenant.group()))
                     .filter(known -> known.count() == count)
                     .orElseGet(() -> new Kills(
                             count, Deadline.after(count > 0 && before >= 0 ? KILLS_REMEMBERED : Duration.ZERO)));
-            next.put(tenant.group(), own);
-            if (own.forgotten().isOver()) {
+            next.put(tenant.group(), tally);
+            if (tally.forgotten().isOver()) {
                 continue;
             }
             if (read(tenant, group -> groups.memory(group).limit()) < CgroupShares.UNLIMITED) {

@@ -60,7 +60,7 @@ public final class AppArmor {
         try {
             Files.writeString(file, text(Files.exists(RULES_VERSION)));
             var parser = new ProcessBuilder("apparmor_parser", "--replace", "--skip-cache", file.toString());
-            parser.environment().merge("PATH", "/usr/sbin:/sbin", (own, more) -> own + ":" + more);
+            parser.environment().merge("PATH", "/usr/sbin:/sbin", (path, more) -> path + ":" + more);
             var process = parser.redirectErrorStream(true).start();
             var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() == 0) {

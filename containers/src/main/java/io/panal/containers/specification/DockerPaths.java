@@ -15,17 +15,17 @@ import java.util.stream.Stream;
 /// work, but it would remain after Panal was removed, and a Docker that is installed later would write through it.
 ///
 /// @param docker Docker's data root
-/// @param own the daemon's data root
+/// @param panal the daemon's data root
 /// @param socket the daemon's own socket; empty if it has none with a path
-public record DockerPaths(Path docker, Path own, Optional<Path> socket) {
+public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
     private static final Path USUAL = Path.of("/var/lib/docker");
     private static final Set<Path> SOCKETS = Set.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
     private static final List<String> SHARED = List.of("volumes", "containers");
 
-    /// @param own the daemon's data root
+    /// @param panal the daemon's data root
     /// @param socket the daemon's own socket
-    public static DockerPaths of(Path own, Optional<Path> socket) {
-        return new DockerPaths(USUAL, own, socket);
+    public static DockerPaths of(Path panal, Optional<Path> socket) {
+        return new DockerPaths(USUAL, panal, socket);
     }
 
     /// The path to mount for a source.
@@ -38,13 +38,13 @@ public record DockerPaths(Path docker, Path own, Optional<Path> socket) {
         if (SOCKETS.contains(plain) && (Files.isDirectory(plain) || !Files.exists(plain))) {
             return socket.orElse(source);
         }
-        if (plain.equals(own) || !plain.startsWith(docker)) {
+        if (plain.equals(panal) || !plain.startsWith(docker)) {
             return source;
         }
         Path below = docker.relativize(plain);
         boolean isShared =
                 plain.equals(docker) || SHARED.contains(below.getName(0).toString());
-        return isShared && !isDockerHere() ? own.resolve(below) : source;
+        return isShared && !isDockerHere() ? panal.resolve(below) : source;
     }
 
     /// Empty directories do not count as Docker, because an administrator may have created them for mounts.

@@ -49,12 +49,12 @@ public final class ImageMounts {
     void take(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
             Path place = place(image, settings.directory(plan.id()));
-            Set<Object> own = users.computeIfAbsent(place, _ -> new HashSet<>());
-            synchronized (own) {
+            Set<Object> holders = users.computeIfAbsent(place, _ -> new HashSet<>());
+            synchronized (holders) {
                 if (!HostMounts.isMounted(place)) {
                     mount(image, place);
                 }
-                own.add(user);
+                holders.add(user);
             }
         }
     }
@@ -62,12 +62,12 @@ public final class ImageMounts {
     void release(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
             Path place = place(image, settings.directory(plan.id()));
-            Set<Object> own = users.computeIfAbsent(place, _ -> new HashSet<>());
-            synchronized (own) {
-                own.remove(user);
-                if (own.isEmpty()) {
+            Set<Object> holders = users.computeIfAbsent(place, _ -> new HashSet<>());
+            synchronized (holders) {
+                holders.remove(user);
+                if (holders.isEmpty()) {
                     HostMounts.unmount(place);
-                    users.remove(place, own);
+                    users.remove(place, holders);
                 }
             }
         }

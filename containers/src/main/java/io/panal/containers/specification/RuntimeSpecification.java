@@ -186,16 +186,17 @@ public record RuntimeSpecification(
                         "bind",
                         ImageMounts.place(image, directory).toString(),
                         List.of("rbind", "ro", "rprivate"));
-            case MountPlan.Memory(var target, var sizeBytes, var mode, var own) -> {
-                var usual = Stream.of("nosuid", "nodev", "noexec").filter(option -> !own.contains(option.substring(2)));
+            case MountPlan.Memory(var target, var sizeBytes, var mode, var tmpfsOptions) -> {
+                var usual = Stream.of("nosuid", "nodev", "noexec")
+                        .filter(option -> !tmpfsOptions.contains(option.substring(2)));
                 var options = mount(mounts, target, "tmpfs", "tmpfs", usual.toList());
-                if (own.stream().noneMatch(option -> option.startsWith("mode="))) {
+                if (tmpfsOptions.stream().noneMatch(option -> option.startsWith("mode="))) {
                     options.add("mode=" + Integer.toOctalString(mode == 0 ? 01777 : mode));
                 }
                 if (sizeBytes > 0) {
                     options.add("size=" + sizeBytes);
                 }
-                own.forEach(options::add);
+                tmpfsOptions.forEach(options::add);
             }
         }
     }
@@ -252,8 +253,8 @@ public record RuntimeSpecification(
             strings(linux.putArray("readonlyPaths"), paths.readOnly());
         }
         if (isolation().seccomp().isPresent()) {
-            var own = new UserSeccompProfile(process.capabilities());
-            linux.set("seccomp", own.read(isolation().seccomp().get()));
+            var userProfile = new UserSeccompProfile(process.capabilities());
+            linux.set("seccomp", userProfile.read(isolation().seccomp().get()));
         } else if (security().seccomp() && !security().privileged()) {
             linux.set("seccomp", SeccompProfile.forCapabilities(process.capabilities()));
         }

@@ -71,8 +71,8 @@ public final class SharedNamespaces {
                 Path others = place(settings.directory(shared.getValue()), MEMORY);
                 // A container that uses the host's `ipc` namespace has no `/dev/shm` of its own.
                 Path theirs = Files.isDirectory(others) ? others : Path.of("/dev/shm");
-                Path own = Files.createDirectories(place(directory, MEMORY));
-                HostMounts.mount("none", theirs.toString(), own, List.of("bind"));
+                Path memory = Files.createDirectories(place(directory, MEMORY));
+                HostMounts.mount("none", theirs.toString(), memory, List.of("bind"));
             }
         }
     }

@@ -84,7 +84,7 @@ public final class Volumes {
 
     /// The daemon's data root.
     public Path dataRoot() {
-        return docker.own();
+        return docker.panal();
     }
 
     /// A name for an anonymous volume: 64 hexadecimal digits.

@@ -111,21 +111,21 @@ public final class BlobFile implements AutoCloseable {
     ///
     /// @throws ContainersException INVALID if its digest is another
     public void commit(String digest) throws IOException {
-        String own = digest();
-        if (!own.equals(digest)) {
+        String actual = digest();
+        if (!actual.equals(digest)) {
             throw new ContainersException(
-                    ContainersException.Reason.INVALID, "received digest %s, expected %s".formatted(own, digest));
+                    ContainersException.Reason.INVALID, "received digest %s, expected %s".formatted(actual, digest));
         }
-        keep(own);
+        keep(actual);
     }
 
     /// Completes the blob, whatever its digest is.
     ///
     /// @return its digest
     String end() throws IOException {
-        String own = digest();
-        keep(own);
-        return own;
+        String actual = digest();
+        keep(actual);
+        return actual;
     }
 
     private String digest() {

@@ -42,7 +42,7 @@ public final class ShimGroups {
         volatile Deadline call = Deadline.after(SLOW);
 
         Optional<ProcessStatus> process() {
-            return ProcessStatus.of(shim).filter(own -> !own.hasEnded());
+            return ProcessStatus.of(shim).filter(status -> !status.hasEnded());
         }
 
         boolean hangs() {

@@ -54,7 +54,7 @@ class HostReserveTest {
         write(group + "/memory.max", before);
         write(group + "/memory.stat", "anon %d\nfile 999999999\nshmem 0".formatted(used * MIB));
 
-        assertThat(reserve(group, Optional.ofNullable(reserved).map(own -> own * MIB))
+        assertThat(reserve(group, Optional.ofNullable(reserved).map(mebibytes -> mebibytes * MIB))
                         .memory())
                 .hasSize(isOut ? 1 : 0);
         assertThat(root.resolve(group + "/memory.max")).hasContent(after);

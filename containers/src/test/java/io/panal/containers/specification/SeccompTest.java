@@ -115,11 +115,11 @@ class SeccompTest {
                 "'includes':{'arches':['s390x']} | false",
             })
     void aUsersRuleHoldsWhereItSays(String filter, boolean holds) throws Exception {
-        var own = new UserSeccompProfile(new UserSeccompProfile.Setting(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
+        var userProfile = new UserSeccompProfile(new UserSeccompProfile.Setting(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
         var profile =
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'names':['chown'],'action':'SCMP_ACT_ALLOW',%s}]}";
 
-        var made = own.read(profile.formatted(filter).replace('\'', '"'));
+        var made = userProfile.read(profile.formatted(filter).replace('\'', '"'));
 
         assertThat(made.path("syscalls").size()).isEqualTo(holds ? 1 : 0);
         assertThat(made.path("syscalls").path(0).has("includes")).isFalse();

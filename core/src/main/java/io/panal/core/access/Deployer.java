@@ -74,7 +74,7 @@ public record Deployer(User user, View view) {
             case Task task -> ofTask(task, rights);
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
-                        .flatMap(own -> ofUse(own).stream())
+                        .flatMap(service -> ofUse(service).stream())
                         .findFirst();
             case Secret secret ->
                 AllowedFields.forbidden(secret.spec().labels()).map(this::onlyAdministrators);
@@ -89,7 +89,7 @@ public record Deployer(User user, View view) {
             return Optional.of(onlyAdministrators("a task of a removed service"));
         }
         Revision revision = view.revisionOf(task);
-        var own = new ServiceSpec(
+        var asService = new ServiceSpec(
                 "",
                 Map.of(),
                 revision.spec(),
@@ -102,7 +102,9 @@ public record Deployer(User user, View view) {
                         .map(id -> new TaskSpec.NetworkTarget(id.value(), List.of(), Map.of()))
                         .toList(),
                 Optional.empty());
-        return ofUse(service.get()).or(() -> rights.refusal(own)).or(() -> rights.extensions(revision.extensions()));
+        return ofUse(service.get())
+                .or(() -> rights.refusal(asService))
+                .or(() -> rights.extensions(revision.extensions()));
     }
 
     /// The stock client finds a stack's objects by their names, so nobody may take those of another stack.
@@ -176,7 +178,8 @@ public record Deployer(User user, View view) {
     private Optional<String> ofVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
         Collection<Service> mounting = view.servicesMounting(use.name());
         if (view.volumeNamed(use.name()).isEmpty()
-                && mounting.stream().allMatch(own -> view.countOf(own.id()).running() == 0)) {
+                && mounting.stream()
+                        .allMatch(service -> view.countOf(service.id()).running() == 0)) {
             if (use.isPinned() && unclaimed.isKnown(use.name())) {
                 return Optional.of(onlyAdministrators(
                         "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
@@ -187,13 +190,13 @@ public record Deployer(User user, View view) {
         }
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
                 ? ofName(use.name(), use.labels())
-                : mounting.stream().flatMap(own -> ofUse(own).stream()).findFirst();
+                : mounting.stream().flatMap(service -> ofUse(service).stream()).findFirst();
     }
 
     private Optional<String> ofRoutes(Id<Service> id, ServiceSpec spec, String stack) {
-        int own = spec.routeClaim().routes().size();
-        boolean isTooMany = own > 0
-                && own
+        int routes = spec.routeClaim().routes().size();
+        boolean isTooMany = routes > 0
+                && routes
                                 + view.servicesOfStack(stack).stream()
                                         .filter(other -> !other.id().equals(id))
                                         .mapToInt(other -> other.spec()
@@ -208,13 +211,14 @@ public record Deployer(User user, View view) {
     }
 
     private Optional<String> ofCount(Id<Service> id, ServiceSpec spec, String stack) {
-        long former = view.services().find(id).map(own -> tasks(own.spec())).orElse(0L);
+        long former =
+                view.services().find(id).map(service -> tasks(service.spec())).orElse(0L);
         long all = tasks(spec) <= former
                 ? 0
                 : tasks(spec)
                         - former
                         + view.servicesOfStack(stack).stream()
-                                .mapToLong(own -> tasks(own.spec()))
+                                .mapToLong(service -> tasks(service.spec()))
                                 .sum();
         return all > user.rights().tasks()
                 ? Optional.of(grantable(
@@ -236,7 +240,7 @@ public record Deployer(User user, View view) {
     }
 
     private <T extends Stored<T>> Stream<T> inStack(Collection<T> all, Map<String, String> labels) {
-        return all.stream().filter(own -> Stacks.of(own, view).equals(Stacks.of(labels)));
+        return all.stream().filter(object -> Stacks.of(object, view).equals(Stacks.of(labels)));
     }
 
     public Optional<String> ofNew(Network.NetworkSpec spec) {
@@ -265,9 +269,9 @@ public record Deployer(User user, View view) {
     public Optional<String> ofNewFile(String name, Map<String, String> labels, String data) {
         var files = Stream.concat(
                         inStack(view.secrets().all(), labels)
-                                .map(own -> own.spec().data()),
+                                .map(secret -> secret.spec().data()),
                         inStack(view.configs().all(), labels)
-                                .map(own -> own.spec().data()))
+                                .map(config -> config.spec().data()))
                 .mapToLong(String::length)
                 .summaryStatistics();
         boolean isTooMuch = files.getCount() >= FILES_MAX || files.getSum() + data.length() > FILE_BYTES_MAX;

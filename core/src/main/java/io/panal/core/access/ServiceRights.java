@@ -41,14 +41,14 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .or(() -> AllowedFields.forbidden(spec.labels()))
                 .or(() -> spec.extensions()
                         .schedule()
-                        .filter(own -> own.whileItRuns() == ServiceExtensions.Overlap.ALLOW)
+                        .filter(schedule -> schedule.whileItRuns() == ServiceExtensions.Overlap.ALLOW)
                         .map(_ -> "a schedule whose runs overlap"))
                 .map(deployer::onlyAdministrators)
                 .or(() -> extensions(spec.extensions().ofTask()))
                 .or(() -> spec.taskTemplate().containerSpec().flatMap(this::container))
                 .or(() -> first(
                         Stream.concat(spec.networks().stream(), spec.taskTemplate().networks().stream()),
-                        own -> network(own).or(() -> aliases(spec, own))))
+                        target -> network(target).or(() -> aliases(spec, target))))
                 .or(() -> first(spec.ports().stream(), this::port))
                 .or(() -> traefik(spec))
                 .or(() -> routes(spec))
@@ -94,16 +94,18 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 .map(deployer::onlyAdministrators)
                 .or(() -> first(spec.mounts().stream(), this::mount))
                 .or(() -> first(
-                        spec.secrets().stream().flatMap(own -> view.secrets().find(new Id<>(own.secretId())).stream()),
-                        own -> secret("ContainerSpec.Secrets", own)))
+                        spec.secrets().stream()
+                                .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream()),
+                        secret -> secret("ContainerSpec.Secrets", secret)))
                 .or(() -> spec.configs().stream()
-                        .filter(own -> view.configs()
-                                .find(new Id<>(own.configId()))
+                        .filter(reference -> view.configs()
+                                .find(new Id<>(reference.configId()))
                                 .filter(config -> !deployer.owns(config))
                                 .isPresent())
                         .findFirst()
-                        .map(own -> deployer.onlyAdministrators(
-                                "another stack's config in ContainerSpec.Configs (%s)".formatted(own.configName()))));
+                        .map(reference ->
+                                deployer.onlyAdministrators("another stack's config in ContainerSpec.Configs (%s)"
+                                        .formatted(reference.configName()))));
     }
 
     private Optional<String> mount(ContainerSpec.Mount mount) {
@@ -163,9 +165,10 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     private Optional<String> network(TaskSpec.NetworkTarget wanted) {
         Optional<Network> found =
                 view.networks().find(new Id<>(wanted.target())).or(() -> view.networkNamed(wanted.target()));
-        String name = found.map(own -> own.spec().name()).orElse(wanted.target());
+        String name = found.map(network -> network.spec().name()).orElse(wanted.target());
         String field = "network %s in Networks".formatted(name);
-        if (found.filter(own -> !own.isOfNode() && !own.isPredefined()).isEmpty()) {
+        if (found.filter(network -> !network.isOfNode() && !network.isPredefined())
+                .isEmpty()) {
             return Optional.of(deployer.onlyAdministrators(field));
         }
         return deployer.owns(found.get()) || grants().networks().contains(name)
@@ -183,7 +186,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 && !deployer.namesOtherStack(alias, 0)
                 && view.serviceNamed(alias).stream()
                         .flatMap(other -> other.spec().wantedNetworks().stream())
-                        .noneMatch(own -> own.target().equals(wanted.target()));
+                        .noneMatch(target -> target.target().equals(wanted.target()));
         return view.networks()
                 .find(new Id<>(wanted.target()))
                 .filter(network -> !deployer.owns(network))
@@ -242,7 +245,7 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                         Settings.SERVICE_SECRETS.stream(),
                         label -> first(
                                 spec.settings().find(label).stream().flatMap(this::secretsCalled),
-                                own -> secret("the label " + label, own))))
+                                secret -> secret("the label " + label, secret))))
                 .or(() -> first(RouteLink.ASKS.namesOf(spec), name -> service(Label.HTTPS_AUTH, name)));
     }
 

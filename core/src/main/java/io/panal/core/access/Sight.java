@@ -118,7 +118,8 @@ public record Sight(User user, User.Rights rights, View view) {
                                 operation.subject().name().toLowerCase(Locale.ROOT),
                                 json.path(json.has("ID") ? "ID" : "Id").asString())
                         .filter(this::sees);
-                object.filter(own -> !rights.deploys(Stacks.of(own, view))).ifPresent(_ -> withoutValues(json));
+                object.filter(stored -> !rights.deploys(Stacks.of(stored, view)))
+                        .ifPresent(_ -> withoutValues(json));
                 return object.isPresent();
             }
             case ROUTE_LIST -> {
@@ -177,7 +178,7 @@ public record Sight(User user, User.Rights rights, View view) {
                     .filter(id -> !id.isEmpty())
                     .flatMap(id -> view.find(type.equals("volume") ? type : "service", id))
                     .filter(this::sees);
-            found.filter(own -> !rights.deploys(Stacks.of(own, view))).ifPresent(_ -> withoutValues(problem));
+            found.filter(stored -> !rights.deploys(Stacks.of(stored, view))).ifPresent(_ -> withoutValues(problem));
             return found.isPresent();
         }
         String name = type.equals("node") ? "node " + object.path("Name").asString("") : "the swarm";

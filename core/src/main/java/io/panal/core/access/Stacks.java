@@ -37,7 +37,7 @@ public final class Stacks {
                         .map(service -> service.spec().labels())
                         .or(() -> view.revisions()
                                 .find(task.origin().revision())
-                                .flatMap(own -> own.spec().containerSpec())
+                                .flatMap(revision -> revision.spec().containerSpec())
                                 .map(ContainerSpec::labels))
                         .map(Stacks::of)
                         .orElse("");

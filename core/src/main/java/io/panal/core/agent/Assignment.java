@@ -108,7 +108,7 @@ public record Assignment(
                 desired,
                 service,
                 spec,
-                extensions.map(own -> new TaskExtensions(hooks, own.host())),
+                extensions.map(original -> new TaskExtensions(hooks, original.host())),
                 hostPorts,
                 attachments,
                 onIngress,
@@ -180,7 +180,7 @@ public record Assignment(
                         == TaskSpec.RestartPolicy.Condition.ANY
                 && restart.maxAttempts().orElse(0L) == 0
                 && spec.containerSpec().stream()
-                        .flatMap(own -> own.mounts().stream())
+                        .flatMap(container -> container.mounts().stream())
                         .noneMatch(mount -> mount.type().equals("volume") && !mount.readOnly());
     }
 }

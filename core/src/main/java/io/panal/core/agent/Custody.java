@@ -43,22 +43,22 @@ public final class Custody {
     public static Step next(VolumeOrder order, Held held) {
         boolean isOld = held.epoch() > 0 && held.epoch() < order.epoch();
         return switch (order.role()) {
-            case VolumeOrder.Own own -> asOwner(own, order.epoch(), held);
+            case VolumeOrder.Own ownership -> asOwner(ownership, order.epoch(), held);
             case VolumeOrder.Hold _ -> isOld && !held.isFrozen() ? Step.FREEZE : Step.NOTHING;
             case VolumeOrder.Release _ -> isOld ? Step.SET_ASIDE : Step.RELEASED;
             case VolumeOrder.Receive _ -> Step.NOTHING;
         };
     }
 
-    private static Step asOwner(VolumeOrder.Own own, long epoch, Held held) {
-        if (own.state() == Volume.State.REMOVING) {
+    private static Step asOwner(VolumeOrder.Own ownership, long epoch, Held held) {
+        if (ownership.state() == Volume.State.REMOVING) {
             return held.epoch() > 0 ? Step.DELETE : Step.GONE;
         }
         if (held.epoch() >= epoch && held.hasVanished()) {
             return Step.MISSING;
         }
         if (held.epoch() >= epoch) {
-            boolean isLast = own.send().filter(VolumeOrder.Send::isLast).isPresent();
+            boolean isLast = ownership.send().filter(VolumeOrder.Send::isLast).isPresent();
             return isLast == held.isFrozen() ? Step.KEPT : isLast ? Step.FREEZE : Step.THAW;
         }
         if (held.wasRemoved()) {
@@ -67,7 +67,7 @@ public final class Custody {
         if (held.hasArrival()) {
             return held.content() == Volume.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
         }
-        if (own.state() != Volume.State.EXPECTED || !own.arrival().isEmpty()) {
+        if (ownership.state() != Volume.State.EXPECTED || !ownership.arrival().isEmpty()) {
             return Step.MISSING;
         }
         if (held.content() == Volume.Content.SHARED) {

@@ -46,11 +46,11 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
                 old++;
                 continue;
             }
-            K own = key.apply(each);
-            while (old < former.size() && key.apply(former.get(old)).compareTo(own) < 0) {
+            K elementKey = key.apply(each);
+            while (old < former.size() && key.apply(former.get(old)).compareTo(elementKey) < 0) {
                 gone.add(key.apply(former.get(old++)));
             }
-            boolean isKnown = old < former.size() && key.apply(former.get(old)).equals(own);
+            boolean isKnown = old < former.size() && key.apply(former.get(old)).equals(elementKey);
             if (!isKnown || !former.get(old).equals(each)) {
                 put.add(each);
             }

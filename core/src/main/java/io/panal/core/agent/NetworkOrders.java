@@ -225,7 +225,7 @@ public record NetworkOrders(
         /// Where this task listens for a route of its service.
         public int port(Route route) {
             return former.stream()
-                    .filter(own -> own.name().equals(route.name()))
+                    .filter(old -> old.name().equals(route.name()))
                     .findFirst()
                     .orElse(route)
                     .port();

@@ -60,8 +60,8 @@ public record OrderChanges(
             List<Balanced> put = new ArrayList<>();
             for (Balanced service : services.put()) {
                 Optional<Balanced> former = find(service, before);
-                former.ifPresent(own -> backends.put(
-                        service.id().value(), Difference.between(own.backends(), service.backends(), Backend::task)));
+                former.ifPresent(old -> backends.put(
+                        service.id().value(), Difference.between(old.backends(), service.backends(), Backend::task)));
                 put.add(former.isPresent() ? service.withBackends(List.of()) : service);
             }
             return new Members(
@@ -125,7 +125,7 @@ public record OrderChanges(
                                 former.network().https().certificates(),
                                 next.network().https().certificates(),
                                 Served::host))
-                        .filter(own -> !own.isEmpty()));
+                        .filter(difference -> !difference.isEmpty()));
     }
 
     OrderChanges withFiles(UnaryOperator<String> change) {
@@ -165,7 +165,8 @@ public record OrderChanges(
                         ? former.network().nodes()
                         : nodes.on(former.network().nodes(), Function.identity()),
                 certificates
-                        .map(own -> own.on(former.network().https().certificates(), Served::host))
+                        .map(difference ->
+                                difference.on(former.network().https().certificates(), Served::host))
                         .orElse(former.network().https().certificates()));
         return with(
                 rest,

@@ -120,19 +120,19 @@ public final class Pages<T> {
         List<T> before = new ArrayList<>();
         List<T> after = new ArrayList<>();
         int old = 0;
-        int own = 0;
-        while (old < former.pages.size() && own < pages.size()) {
-            if (former.pages.get(old) == pages.get(own)) {
+        int next = 0;
+        while (old < former.pages.size() && next < pages.size()) {
+            if (former.pages.get(old) == pages.get(next)) {
                 old++;
-                own++;
-            } else if (former.firstKey(old).compareTo(firstKey(own)) <= 0) {
+                next++;
+            } else if (former.firstKey(old).compareTo(firstKey(next)) <= 0) {
                 before.addAll(former.pages.get(old++));
             } else {
-                after.addAll(pages.get(own++));
+                after.addAll(pages.get(next++));
             }
         }
         former.pages.subList(old, former.pages.size()).forEach(before::addAll);
-        pages.subList(own, pages.size()).forEach(after::addAll);
+        pages.subList(next, pages.size()).forEach(after::addAll);
         return compared(before, after);
     }
 
@@ -140,10 +140,10 @@ public final class Pages<T> {
     private List<Change<T>> compared(List<T> before, List<T> after) {
         List<Change<T>> changes = new ArrayList<>();
         int old = 0;
-        int own = 0;
-        while (old < before.size() && own < after.size()) {
+        int next = 0;
+        while (old < before.size() && next < after.size()) {
             T one = before.get(old);
-            T other = after.get(own);
+            T other = after.get(next);
             int order = one == other ? 0 : key.apply(one).compareTo(key.apply(other));
             if (order != 0 || (one != other && !one.equals(other))) {
                 changes.add(new Change<>(
@@ -151,11 +151,11 @@ public final class Pages<T> {
                         order >= 0 ? Optional.of(other) : Optional.empty()));
             }
             old += order <= 0 ? 1 : 0;
-            own += order >= 0 ? 1 : 0;
+            next += order >= 0 ? 1 : 0;
         }
         before.subList(old, before.size())
                 .forEach(gone -> changes.add(new Change<>(Optional.of(gone), Optional.empty())));
-        after.subList(own, after.size())
+        after.subList(next, after.size())
                 .forEach(come -> changes.add(new Change<>(Optional.empty(), Optional.of(come))));
         return changes;
     }

@@ -47,7 +47,7 @@ public record Report(Id<Task> task, TaskStatus status) {
     /// The memory that its texts and ports take. A port without values has only two bytes in a message.
     public long bytes() {
         int container = status.containerStatus()
-                .map(own -> own.containerId().length() + own.imageDigest().length())
+                .map(state -> state.containerId().length() + state.imageDigest().length())
                 .orElse(0);
         return 2L
                         * (task.value().length()

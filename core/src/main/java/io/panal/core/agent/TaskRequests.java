@@ -58,7 +58,7 @@ public final class TaskRequests {
                 .ifPresent(grace -> request.put(
                         "StopTimeout", Math.clamp(grace.plusMillis(999).toSeconds(), 0, Integer.MAX_VALUE)));
         ObjectNode host = request.putObject("HostConfig");
-        order.extensions().ifPresent(own -> host.setAll((ObjectNode) Codec.JSON.tree(own.host())));
+        order.extensions().ifPresent(extensions -> host.setAll((ObjectNode) Codec.JSON.tree(extensions.host())));
         ArrayNode mounts = host.putArray("Mounts");
         for (ContainerSpec.Mount mount : spec.mounts()) {
             mounts.add(mount(mount, template));
@@ -167,7 +167,7 @@ public final class TaskRequests {
             });
             if (privileges
                     .appArmor()
-                    .filter(own -> own.mode().equals("disabled"))
+                    .filter(profile -> profile.mode().equals("disabled"))
                     .isPresent()) {
                 options.add("apparmor=unconfined");
             }
@@ -225,18 +225,18 @@ public final class TaskRequests {
 
     /// Managers check only the source, so other texts that are not valid templates stay as they are.
     private static ObjectNode mount(ContainerSpec.Mount mount, TaskTemplate template) {
-        ObjectNode own = ((ObjectNode) Codec.JSON.tree(mount))
+        ObjectNode json = ((ObjectNode) Codec.JSON.tree(mount))
                 .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
                 .put("Source", expand(template, mount.source()))
                 .put("Target", template.expand(mount.target()).orElse(mount.target()));
         for (String path : List.of("/VolumeOptions/Labels", "/VolumeOptions/DriverConfig/Options")) {
-            if (own.at(path) instanceof ObjectNode pairs) {
+            if (json.at(path) instanceof ObjectNode pairs) {
                 for (String name : List.copyOf(pairs.propertyNames())) {
                     template.expand(pairs.path(name).asString()).ifPresent(value -> pairs.put(name, value));
                 }
             }
         }
-        return own;
+        return json;
     }
 
     private static String expand(TaskTemplate template, String text) {

@@ -30,8 +30,8 @@ final class VolumeTurns {
         boolean isSibling =
                 old.service().id().equals(order.service().id()) && !old.task().equals(order.task());
         boolean sharesName = old.volumes().stream()
-                .anyMatch(claim ->
-                        order.volumes().stream().anyMatch(own -> own.name().equals(claim.name())));
+                .anyMatch(claim -> order.volumes().stream()
+                        .anyMatch(needed -> needed.name().equals(claim.name())));
         // The order of a task whose service was removed names no volumes.
         boolean sharesSource = old.volumes().isEmpty()
                 && sources(old).anyMatch(source -> sources(order).anyMatch(source::equals) || source.contains("{{"));

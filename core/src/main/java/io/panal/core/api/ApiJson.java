@@ -138,7 +138,7 @@ public final class ApiJson {
     public static String name(View view, Task task) {
         String service = view.services()
                 .find(task.serviceId())
-                .map(own -> own.spec().name())
+                .map(parent -> parent.spec().name())
                 .orElse(task.serviceId().value());
         return "%s.%s.%s".formatted(service, task.place(), task.id());
     }
@@ -248,11 +248,12 @@ public final class ApiJson {
 
     private static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
-    static ObjectNode node(Node own, Standing.Manager standing) {
-        ObjectNode node = base(own);
-        node.set("Spec", Codec.JSON.tree(own.spec()));
+    static ObjectNode node(Node stored, Standing.Manager standing) {
+        ObjectNode node = base(stored);
+        node.set("Spec", Codec.JSON.tree(stored.spec()));
         node.set(
-                "Description", own.description().<JsonNode>map(Codec.JSON::tree).orElseGet(() -> {
+                "Description",
+                stored.description().<JsonNode>map(Codec.JSON::tree).orElseGet(() -> {
                     ObjectNode unknown = JSON.objectNode();
                     unknown.putObject("Platform");
                     unknown.putObject("Resources");
@@ -263,39 +264,39 @@ public final class ApiJson {
         if (node.path("Description") instanceof ObjectNode said) {
             said.remove(List.of("HostSubnets", "HostAddresses"));
         }
-        node.set("Status", without("Reason", own.status()));
-        addMembership(node, own);
-        if (own.managerAddress().isPresent() && own.membership().hasVote()) {
+        node.set("Status", without("Reason", stored.status()));
+        addMembership(node, stored);
+        if (stored.managerAddress().isPresent() && stored.membership().hasVote()) {
             ObjectNode manager = node.putObject("ManagerStatus");
-            if (standing.leader().filter(own.id()::equals).isPresent()) {
+            if (standing.leader().filter(stored.id()::equals).isPresent()) {
                 manager.put("Leader", true);
             }
             manager.put(
                     "Reachability",
-                    manager.has("Leader") || own.membership().reachable() ? "reachable" : "unreachable");
-            manager.put("Addr", own.managerAddress().get());
+                    manager.has("Leader") || stored.membership().reachable() ? "reachable" : "unreachable");
+            manager.put("Addr", stored.managerAddress().get());
         }
         return node;
     }
 
     /// Docker has no `Membership` and `Conditions`, so they appear only on a node that needs attention.
     /// `node inspect --pretty` prints the status's message.
-    private static void addMembership(ObjectNode node, Node own) {
-        if (!own.conditions().isEmpty()) {
-            node.set("Conditions", Codec.JSON.tree(own.conditions()));
+    private static void addMembership(ObjectNode node, Node stored) {
+        if (!stored.conditions().isEmpty()) {
+            node.set("Conditions", Codec.JSON.tree(stored.conditions()));
             node.withObjectProperty("Status")
-                    .put("Message", own.conditions().getFirst().cause());
+                    .put("Message", stored.conditions().getFirst().cause());
         }
-        String waitsFor = own.waitsFor();
-        Optional<Instant> end = own.membership().report().flatMap(Membership.Report::certificateEnd);
-        if (waitsFor.isEmpty() && !(own.isDown() && end.isPresent())) {
+        String waitsFor = stored.waitsFor();
+        Optional<Instant> end = stored.membership().report().flatMap(Membership.Report::certificateEnd);
+        if (waitsFor.isEmpty() && !(stored.isDown() && end.isPresent())) {
             return;
         }
         ObjectNode membership = node.putObject("Membership")
-                .put("Phase", own.membership().phase().name().toLowerCase(Locale.ROOT))
+                .put("Phase", stored.membership().phase().name().toLowerCase(Locale.ROOT))
                 .put("WaitsFor", waitsFor);
         end.ifPresent(at -> membership.put("CertificateEnd", Codec.text(at)));
-        if (own.status().message().isEmpty()) {
+        if (stored.status().message().isEmpty()) {
             node.withObjectProperty("Status").put("Message", waitsFor);
         }
     }
@@ -330,9 +331,9 @@ public final class ApiJson {
             return node;
         }
         node.putObject("Containers");
-        ObjectNode own = node.putObject("Options");
-        network.allocation().ifPresent(given -> own.put(VXLAN_OPTION, String.valueOf(given.vxlanId())));
-        spec.options().forEach(own::put);
+        ObjectNode json = node.putObject("Options");
+        network.allocation().ifPresent(given -> json.put(VXLAN_OPTION, String.valueOf(given.vxlanId())));
+        spec.options().forEach(json::put);
         node.set("Labels", Codec.JSON.tree(spec.labels()));
         return node;
     }

@@ -42,7 +42,7 @@ public record ChangedFields(String object, String stack, List<String> fields) {
                 yield between(
                         service.map(Service::spec),
                         next.withScaledCount(
-                                service.map(own -> own.spec().replicas()).orElse(0L)));
+                                service.map(stored -> stored.spec().replicas()).orElse(0L)));
             }
             case Command.UpdateNode update ->
                 between(view.nodes().find(update.id()).map(Node::spec), update.spec());
@@ -57,13 +57,13 @@ public record ChangedFields(String object, String stack, List<String> fields) {
                 between(
                         view.secrets()
                                 .find(update.id())
-                                .map(own -> Map.of("Labels", own.spec().labels())),
+                                .map(secret -> Map.of("Labels", secret.spec().labels())),
                         Map.of("Labels", update.labels()));
             case Command.UpdateConfig update ->
                 between(
                         view.configs()
                                 .find(update.id())
-                                .map(own -> Map.of("Labels", own.spec().labels())),
+                                .map(config -> Map.of("Labels", config.spec().labels())),
                         Map.of("Labels", update.labels()));
             case Command _ -> created("", Map.of());
         };
@@ -75,7 +75,7 @@ public record ChangedFields(String object, String stack, List<String> fields) {
 
     private static ChangedFields between(Optional<?> former, Object next) {
         List<String> fields = new ArrayList<>();
-        former.ifPresent(own -> compare("", Codec.JSON.tree(own), Codec.JSON.tree(next), fields));
+        former.ifPresent(old -> compare("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
         return new ChangedFields("", "", fields);
     }
 

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 
 /// Answers requests about the cluster from its state, or converts them to commands for the leader.
 public final class ClusterApi {
-    private static final List<Operation> OWN = Stream.of(Operation.values())
-            .filter(own -> own.place() == Operation.Place.CLUSTER || own.place() == Operation.Place.BOTH)
+    private static final List<Operation> SERVED = Stream.of(Operation.values())
+            .filter(operation ->
+                    operation.place() == Operation.Place.CLUSTER || operation.place() == Operation.Place.BOTH)
             .toList();
 
     private final Supplier<String> freshName;
@@ -43,11 +44,12 @@ public final class ClusterApi {
     /// @param sight the visibility of a user who is no administrator
     public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Sight> sight) {
         String asked = request.method() + " " + request.path();
-        Optional<Operation> operation =
-                OWN.stream().filter(own -> own.match(asked).isPresent()).findFirst();
+        Optional<Operation> operation = SERVED.stream()
+                .filter(served -> served.match(asked).isPresent())
+                .findFirst();
         if (operation.isEmpty() || !(standing instanceof Standing.Manager manager)) {
             return operation
-                            .filter(own -> own.place() == Operation.Place.CLUSTER)
+                            .filter(matched -> matched.place() == Operation.Place.CLUSTER)
                             .isPresent()
                     ? Answered.refused(503, standing.refusal().orElseThrow())
                     : new ApiResult.NotMine();

@@ -173,8 +173,10 @@ public final class ClusterEvents {
         pair(told, "replicas", replicas(old), replicas(service));
         if (service.spec().replicas() != old.spec().replicas()) {
             service.scaling()
-                    .filter(own -> own.baseVersion() > 0 && !own.steps().isEmpty())
-                    .ifPresent(own -> told.put("reason", own.steps().getLast().reason()));
+                    .filter(scaling ->
+                            scaling.baseVersion() > 0 && !scaling.steps().isEmpty())
+                    .ifPresent(scaling ->
+                            told.put("reason", scaling.steps().getLast().reason()));
         }
         pair(told, "image", image(old), image(service));
         // If the next change of a service clears an update's status, this is not a new state of the update.

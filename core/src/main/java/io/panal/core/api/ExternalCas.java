@@ -32,7 +32,7 @@ public final class ExternalCas {
         String root = given.certificate().isEmpty() ? externals.getFirst().caCert() : given.certificate();
         Stream<String> named = externals.stream()
                 .map(external -> external.caCert().isEmpty() ? given.certificate() : external.caCert());
-        if (root.isBlank() || !named.allMatch(own -> isSame(own, root))) {
+        if (root.isBlank() || !named.allMatch(pem -> isSame(pem, root))) {
             throw ApiRefusal.invalid(
                     "a new swarm needs the root certificate of its external CA: give the same cacert=FILE in each --external-ca. Older docker clients do not send it; with these, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
         }

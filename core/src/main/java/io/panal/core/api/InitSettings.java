@@ -69,10 +69,10 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
             commands.add(new Command.UpdateCluster(cluster.meta().version().index(), wanted, fresh));
         }
         Node node = view.nodes().require(self);
-        Node.NodeSpec own = node.spec();
+        Node.NodeSpec spec = node.spec();
         availability
-                .filter(asked -> asked != own.availability())
-                .map(asked -> new Node.NodeSpec(own.name(), own.labels(), own.role(), asked))
+                .filter(asked -> asked != spec.availability())
+                .map(asked -> new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), asked))
                 .ifPresent(next -> commands.add(
                         new Command.UpdateNode(self, node.meta().version().index(), next)));
         return commands;

@@ -104,9 +104,9 @@ public final class Lookup {
         if (name.isEmpty()) {
             return List.of();
         }
-        Optional<T> own = table.find(new Id<>(name));
-        if (own.isPresent()) {
-            return List.of(own.get());
+        Optional<T> byId = table.find(new Id<>(name));
+        if (byId.isPresent()) {
+            return List.of(byId.get());
         }
         List<T> named = table.all().stream()
                 .filter(object -> nameOf.apply(object).equals(name))

@@ -30,8 +30,8 @@ final class OlderVersions {
             host.put("IpcMode", "shareable");
         }
         for (JsonNode mount : host.path("Mounts")) {
-            if (mount instanceof ObjectNode own) {
-                adaptMount(own, minor);
+            if (mount instanceof ObjectNode object) {
+                adaptMount(object, minor);
             }
         }
         if (minor < 43) {
@@ -105,10 +105,10 @@ final class OlderVersions {
         String network = body.path("HostConfig").path("NetworkMode").asString("");
         JsonNode endpoint =
                 body.path("NetworkingConfig").path("EndpointsConfig").path(network);
-        String own = endpoint.path("MacAddress").asString("");
+        String ofEndpoint = endpoint.path("MacAddress").asString("");
         String wide = body.path("MacAddress").asString("");
         require(
-                own.isEmpty() || wide.isEmpty() || own.equalsIgnoreCase(wide),
+                ofEndpoint.isEmpty() || wide.isEmpty() || ofEndpoint.equalsIgnoreCase(wide),
                 "the container-wide MAC address must match the endpoint-specific MAC address for the main network, or be left empty");
     }
 

@@ -34,41 +34,41 @@ public final class Parameters {
 
     private static void add(ObjectNode tree, Query query, Class<?> type, int minor) {
         for (RecordComponent component : type.getRecordComponents()) {
-            Parameter own = component.getAnnotation(Parameter.class);
+            Parameter annotation = component.getAnnotation(Parameter.class);
             String name = nameOf(component);
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 add(tree, query, component.getType(), minor);
-            } else if (isGiven(query, name, component.getGenericType(), own)
-                    && (own == null || (minor >= own.since() && minor <= own.until()))) {
-                tree.set(Codec.nameOf(component), value(query, name, component.getGenericType(), own));
+            } else if (isGiven(query, name, component.getGenericType(), annotation)
+                    && (annotation == null || (minor >= annotation.since() && minor <= annotation.until()))) {
+                tree.set(Codec.nameOf(component), value(query, name, component.getGenericType(), annotation));
             }
         }
     }
 
-    private static boolean isGiven(Query query, String name, Type type, @Nullable Parameter own) {
-        return isRepeated(type, own)
+    private static boolean isGiven(Query query, String name, Type type, @Nullable Parameter annotation) {
+        return isRepeated(type, annotation)
                 ? query.all(name).stream().anyMatch(text -> !text.isEmpty())
                 : !query.text(name).isEmpty();
     }
 
     /// The parameter's name for a component.
     public static String nameOf(RecordComponent component) {
-        Parameter own = component.getAnnotation(Parameter.class);
-        return own == null || own.value().isEmpty() ? component.getName() : own.value();
+        Parameter annotation = component.getAnnotation(Parameter.class);
+        return annotation == null || annotation.value().isEmpty() ? component.getName() : annotation.value();
     }
 
-    private static JsonNode value(Query query, String name, Type type, @Nullable Parameter own) {
+    private static JsonNode value(Query query, String name, Type type, @Nullable Parameter annotation) {
         if (type == String.class) {
             return JSON.stringNode(query.text(name));
         }
         if (type == boolean.class) {
             return JSON.booleanNode(query.isSet(name));
         }
-        String wrong = own == null || own.wrong().isEmpty() ? "" : own.wrong() + ": ";
+        String wrong = annotation == null || annotation.wrong().isEmpty() ? "" : annotation.wrong() + ": ";
         if (type == long.class) {
             return number(query.text(name), wrong);
         }
-        if (type instanceof ParameterizedType list && isRepeated(type, own)) {
+        if (type instanceof ParameterizedType list && isRepeated(type, annotation)) {
             ArrayNode all = JSON.arrayNode();
             for (String text : query.all(name)) {
                 Type inner = list.getActualTypeArguments()[0];
@@ -82,10 +82,10 @@ public final class Parameters {
     }
 
     /// Lists of texts and platforms have a parameter for each element; other lists are one JSON document.
-    private static boolean isRepeated(Type type, @Nullable Parameter own) {
+    private static boolean isRepeated(Type type, @Nullable Parameter annotation) {
         return type instanceof ParameterizedType list
                 && list.getRawType() == List.class
-                && (own == null || !own.json())
+                && (annotation == null || !annotation.json())
                 && List.<Type>of(String.class, PlatformSpec.class).contains(list.getActualTypeArguments()[0]);
     }
 

@@ -112,8 +112,8 @@ final class PinnedVolumeCalls {
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
             Service service = view.services().require(user.service());
             for (Task task : VolumeClaims.pinnedTo(volume.name(), user, view)) {
-                List<Volume> own = task.isWanted() ? VolumeClaims.of(task, view) : List.of();
-                if (own.contains(volume)) {
+                List<Volume> claimed = task.isWanted() ? VolumeClaims.of(task, view) : List.of();
+                if (claimed.contains(volume)) {
                     list.addObject()
                             .put("ID", task.id().value())
                             .put("Service", service.spec().name())
@@ -121,7 +121,7 @@ final class PinnedVolumeCalls {
                             .put("Error", task.status().err())
                             .put(
                                     "IsBlocked",
-                                    own.stream()
+                                    claimed.stream()
                                             .anyMatch(other -> !other.owner().equals(volume.owner())));
                 }
             }

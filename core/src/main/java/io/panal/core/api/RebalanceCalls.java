@@ -34,7 +34,8 @@ final class RebalanceCalls {
         List<Id<Service>> named = named(ask);
         return new ApiResult.Listed(ask.view().services().all().stream()
                 .filter(service -> named.isEmpty() || named.contains(service.id()))
-                .flatMap(service -> service.rebalance().map(own -> progress(service, own, ask.view())).stream()));
+                .flatMap(service ->
+                        service.rebalance().map(rebalance -> progress(service, rebalance, ask.view())).stream()));
     }
 
     static ApiResult proposal(Ask ask) {
@@ -46,8 +47,8 @@ final class RebalanceCalls {
         ArrayNode moves = node.putArray("Moves");
         proposal.moves()
                 .byService()
-                .forEach((id, own) ->
-                        own.forEach(move -> moves.add(move(view.services().require(id), move, view))));
+                .forEach((id, ofService) ->
+                        ofService.forEach(move -> moves.add(move(view.services().require(id), move, view))));
         ArrayNode staying = node.putArray("Staying");
         proposal.staying()
                 .forEach((id, why) -> staying.addObject()

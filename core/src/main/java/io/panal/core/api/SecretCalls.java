@@ -26,16 +26,16 @@ final class SecretCalls {
     static ApiResult secrets(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         return new ApiResult.Listed(ask.view().secrets().all().stream()
-                .filter(own -> ask.sees(own)
-                        && fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                .filter(secret -> ask.sees(secret)
+                        && fits(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
     static ApiResult configs(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         return new ApiResult.Listed(ask.view().configs().all().stream()
-                .filter(own -> ask.sees(own)
-                        && fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                .filter(config -> ask.sees(config)
+                        && fits(config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }
 
@@ -86,18 +86,18 @@ final class SecretCalls {
         Secret.SecretSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         long version = Bodies.version(ask.request(), "secret");
-        Secret own = Lookup.secret(ask.view(), name);
-        refuseOtherThanLabels(own.spec().name(), own.spec().data(), spec.name(), spec.data());
-        return new Submit(new Command.UpdateSecret(own.id(), version, spec.labels()), _ -> Answered.empty(200));
+        Secret secret = Lookup.secret(ask.view(), name);
+        refuseOtherThanLabels(secret.spec().name(), secret.spec().data(), spec.name(), spec.data());
+        return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> Answered.empty(200));
     }
 
     static ApiResult updateConfig(Ask ask, String name) {
         Config.ConfigSpec spec =
                 Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         long version = Bodies.version(ask.request(), "config");
-        Config own = Lookup.config(ask.view(), name);
-        refuseOtherThanLabels(own.spec().name(), own.spec().data(), spec.name(), spec.data());
-        return new Submit(new Command.UpdateConfig(own.id(), version, spec.labels()), _ -> Answered.empty(200));
+        Config config = Lookup.config(ask.view(), name);
+        refuseOtherThanLabels(config.spec().name(), config.spec().data(), spec.name(), spec.data());
+        return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> Answered.empty(200));
     }
 
     /// If the content is missing, it counts as unchanged, because the API never shows it.

@@ -162,7 +162,7 @@ final class ServiceCalls {
     private static List<String> warnings(Shape.Fitted body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
         List<String> warnings = new ArrayList<>(body.warnings());
         for (TaskSpec.NetworkTarget target : spec.wantedNetworks()) {
-            if (stored.stream().anyMatch(own -> own.driverOpts().equals(target.driverOpts()))) {
+            if (stored.stream().anyMatch(known -> known.driverOpts().equals(target.driverOpts()))) {
                 OptionKeys.ATTACHMENT.refusal(target.driverOpts()).ifPresent(warnings::add);
             } else {
                 warnings.addAll(ClusterNetworkCalls.checked(OptionKeys.ATTACHMENT, target.driverOpts()));

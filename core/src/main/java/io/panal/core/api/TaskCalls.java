@@ -56,7 +56,8 @@ final class TaskCalls {
             return merged(view.servicesWithTasks()
                     .filter(id -> view.services()
                             .find(id)
-                            .map(own -> filters.labels("label", own.spec().labels()))
+                            .map(service ->
+                                    filters.labels("label", service.spec().labels()))
                             .orElse(true))
                     .map(view::tasksOf));
         }

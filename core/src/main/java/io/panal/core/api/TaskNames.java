@@ -69,8 +69,9 @@ public final class TaskNames {
             return task;
         }
         List<Task> claiming = view.tasks().all().stream()
-                .filter(each ->
-                        container(each).filter(own -> own.startsWith(id)).isPresent())
+                .filter(each -> container(each)
+                        .filter(containerId -> containerId.startsWith(id))
+                        .isPresent())
                 .toList();
         // Nodes report these ids, and a compromised one may claim another's container to get its input.
         return claiming.size() == 1 ? best(claiming, _ -> true) : Optional.empty();

@@ -69,7 +69,7 @@ public final class UserCalls {
         Body body = Codec.JSON.readWhole(ask.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
         User.Key key = body.key()
-                .filter(own -> own.expiresAt() != null)
+                .filter(given -> given.expiresAt() != null)
                 .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
         User.Grants grants = rights.grants();
         check(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");

@@ -55,7 +55,7 @@ public final class Neighbours {
 
     private static Surroundings.Peer peer(Node node) {
         String tunnelled = node.attachments().stream()
-                .flatMap(own -> own.addresses().stream())
+                .flatMap(attachment -> attachment.addresses().stream())
                 .findFirst()
                 .map(cidr -> cidr.split("/", 2)[0])
                 .orElse("");

@@ -25,11 +25,11 @@ final class NodeProblems {
         leadersClock.ifPresent(found::add);
         for (Node node : seen.view().nodes().all()) {
             var object = Problem.Subject.of(node);
-            for (Condition own : node.conditions()) {
-                if (own.kind() != Kind.PEERS
-                        && !isOfRoute(own)
-                        && !(own.kind() == Kind.CLOCK && leadersClock.isPresent())) {
-                    found.add(Problem.reportedBy(object, own));
+            for (Condition condition : node.conditions()) {
+                if (condition.kind() != Kind.PEERS
+                        && !isOfRoute(condition)
+                        && !(condition.kind() == Kind.CLOCK && leadersClock.isPresent())) {
+                    found.add(Problem.reportedBy(object, condition));
                 }
             }
             standing(node, seen)
@@ -47,7 +47,8 @@ final class NodeProblems {
     }
 
     private static boolean hasFullDisk(Node node) {
-        return node.conditions().stream().anyMatch(own -> own.kind() == Kind.DISK && own.hindersTasks());
+        return node.conditions().stream()
+                .anyMatch(condition -> condition.kind() == Kind.DISK && condition.hindersTasks());
     }
 
     /// Whether a node is down, and not on purpose: a worker is drained before it is switched off.
@@ -171,7 +172,7 @@ final class NodeProblems {
                 .toList();
         List<Condition> differing = ready.stream()
                 .flatMap(node -> node.conditions().stream()
-                        .filter(own -> own.kind() == Kind.CLOCK)
+                        .filter(condition -> condition.kind() == Kind.CLOCK)
                         .limit(1))
                 .toList();
         if (differing.size() * 2 <= ready.size()) {

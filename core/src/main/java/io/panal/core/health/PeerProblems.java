@@ -25,16 +25,16 @@ final class PeerProblems {
     static Map<Problem.Subject, Condition> of(View view) {
         Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
         for (Node node : view.nodes().all()) {
-            for (Condition own : node.conditions()) {
-                if (own.kind() == Kind.PEERS && !own.subject().isEmpty()) {
+            for (Condition condition : node.conditions()) {
+                if (condition.kind() == Kind.PEERS && !condition.subject().isEmpty()) {
                     view.nodes()
-                            .find(new Id<>(own.subject()))
+                            .find(new Id<>(condition.subject()))
                             .filter(peer -> peer.status().state() == Node.State.READY)
                             .ifPresent(peer -> {
                                 broken.computeIfAbsent(node.id(), _ -> new TreeMap<>())
-                                        .put(peer.id(), own);
+                                        .put(peer.id(), condition);
                                 broken.computeIfAbsent(peer.id(), _ -> new TreeMap<>())
-                                        .putIfAbsent(node.id(), own);
+                                        .putIfAbsent(node.id(), condition);
                             });
                 }
             }
@@ -62,7 +62,8 @@ final class PeerProblems {
     /// A node that knows why it reaches nobody says so without a subject.
     private static Optional<Condition> ownCause(Node node) {
         return node.conditions().stream()
-                .filter(own -> own.kind() == Kind.PEERS && own.subject().isEmpty())
+                .filter(condition ->
+                        condition.kind() == Kind.PEERS && condition.subject().isEmpty())
                 .findFirst();
     }
 

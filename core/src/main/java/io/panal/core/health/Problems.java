@@ -58,10 +58,12 @@ public final class Problems {
     /// The problems of a node that knows nothing of the others.
     public static List<Problem> ofNode(Problem.Subject node, List<Condition> conditions) {
         boolean isCutOff = conditions.stream()
-                .anyMatch(own -> own.kind() == Kind.PEERS && own.subject().isEmpty());
+                .anyMatch(condition ->
+                        condition.kind() == Kind.PEERS && condition.subject().isEmpty());
         return sorted(conditions.stream()
-                .filter(own ->
-                        !isCutOff || own.kind() != Kind.PEERS || own.subject().isEmpty())
+                .filter(condition -> !isCutOff
+                        || condition.kind() != Kind.PEERS
+                        || condition.subject().isEmpty())
                 .map(condition -> Problem.reportedBy(node, condition))
                 .toList());
     }
@@ -70,8 +72,9 @@ public final class Problems {
     public static List<Problem> with(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
         List<Kind> judged = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
-        List<Condition> fresh =
-                conditions.stream().filter(own -> !judged.contains(own.kind())).toList();
+        List<Condition> fresh = conditions.stream()
+                .filter(condition -> !judged.contains(condition.kind()))
+                .toList();
         Stream<Problem> others = ofSwarm.stream()
                 .filter(stored -> !stored.object().id().equals(node.id()) || judged.contains(stored.kind()));
         return sorted(Stream.concat(ofNode(node, fresh).stream(), others).toList());
@@ -116,7 +119,7 @@ public final class Problems {
             String name = route.name().isEmpty() ? "no route" : route.name();
             var object = new Problem.Subject("route", service.id().value(), name);
             String cure = "\"Route errors\" in the manual has a cure for each reason"
-                    + (route.name().isEmpty() || route.own()
+                    + (route.name().isEmpty() || route.isUserSupplied()
                             ? ""
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
             boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();

@@ -328,7 +328,7 @@ final class ServiceProblems {
                                                                 task.id(),
                                                                 view.services()
                                                                         .find(task.serviceId())
-                                                                        .map(own -> own.spec()
+                                                                        .map(service -> service.spec()
                                                                                 .name())
                                                                         .orElse("a removed service")),
                                                 "run `panal doctor` on " + node.hostname())

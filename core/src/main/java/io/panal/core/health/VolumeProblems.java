@@ -101,15 +101,15 @@ final class VolumeProblems {
         String name = volume.name();
         if (volume.transfer().isPresent()) {
             return volume.transfer()
-                    .filter(own -> !own.progress().isDone()
+                    .filter(transfer -> !transfer.progress().isDone()
                             && seen.hasLasted(volume.meta().updatedAt(), STANDSTILL))
-                    .map(own -> warning(
+                    .map(transfer -> warning(
                             "transfer",
                             volume.meta().updatedAt(),
                             "%s, and has made no progress in %s"
                                     .formatted(
                                             VolumeWaits.underWay(volume, seen.view()),
-                                            own.phase().name().toLowerCase(Locale.ROOT)),
+                                            transfer.phase().name().toLowerCase(Locale.ROOT)),
                             "wait, or end it with `panal volume cancel %s`".formatted(name)));
         }
         return volume.transfers()

@@ -96,7 +96,9 @@ final class Changed {
                     mark(node.id());
                     view.tasksOn(node.id()).forEach(task -> add(task, view));
                     view.guestsOn(node.id()).forEach(guest -> add(guest, view));
-                    node.attachments().forEach(own -> in(own.network()).nodes().add(node.id()));
+                    node.attachments()
+                            .forEach(attachment ->
+                                    in(attachment.network()).nodes().add(node.id()));
                 }
                 case Guest guest -> {
                     mark(guest.node());
@@ -174,7 +176,8 @@ final class Changed {
         }
 
         private void endpointsOf(Task task) {
-            task.networksAttachments().forEach(own -> in(own.network()).tasks().add(task.id()));
+            task.networksAttachments()
+                    .forEach(attachment -> in(attachment.network()).tasks().add(task.id()));
         }
 
         /// All nodes must learn when a node's addresses change or it stops being a manager.

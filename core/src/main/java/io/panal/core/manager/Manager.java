@@ -55,32 +55,32 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             }
             case Deposed _ -> stepDown(Answers.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
-                leadership.ifPresent(own -> own.abandoned(batch, Answers.NO_LEADER, now, effects));
-            case TooLarge(long batch) -> leadership.ifPresent(own -> own.tooLarge(batch, now, effects));
+                leadership.ifPresent(term -> term.abandoned(batch, Answers.NO_LEADER, now, effects));
+            case TooLarge(long batch) -> leadership.ifPresent(term -> term.tooLarge(batch, now, effects));
             case ManagerEvent.OfMembers news ->
-                members.hear(news, leadership.map(own -> own.time(now)).orElse(now));
+                members.hear(news, leadership.map(term -> term.time(now)).orElse(now));
             case ManagerEvent.MembershipReported reported ->
-                leadership.ifPresent(own -> own.dispatcher().reported(reported));
+                leadership.ifPresent(term -> term.dispatcher().reported(reported));
             case Asked asked -> ask(asked, effects);
-            case Committed committed -> leadership.ifPresent(own -> own.committed(committed, effects));
+            case Committed committed -> leadership.ifPresent(term -> term.committed(committed, effects));
             case SessionOpened opened ->
-                leadership.ifPresent(own -> own.dispatcher().opened(opened, own.time(now)));
+                leadership.ifPresent(term -> term.dispatcher().opened(opened, term.time(now)));
             case SessionClosed(Id<Node> node, String session) ->
-                leadership.ifPresent(own -> own.dispatcher().closed(node, session));
-            case Paused(Id<Node> node, String session) -> leadership.ifPresent(own -> own.paused(node, session, now));
+                leadership.ifPresent(term -> term.dispatcher().closed(node, session));
+            case Paused(Id<Node> node, String session) -> leadership.ifPresent(term -> term.paused(node, session, now));
             case HeartbeatReceived(Id<Node> node, String session) -> heartbeatReceived(node, session, now, effects);
             case Reported reported ->
-                leadership.ifPresent(own -> own.dispatcher().reported(reported, own.time(now)));
+                leadership.ifPresent(term -> term.dispatcher().reported(reported, term.time(now)));
             case ManagerEvent.VolumesReported reported ->
-                leadership.ifPresent(own -> own.dispatcher().reported(reported));
-            case ManagerEvent.LoadReported reported -> leadership.ifPresent(own -> own.reported(reported, now));
+                leadership.ifPresent(term -> term.dispatcher().reported(reported));
+            case ManagerEvent.LoadReported reported -> leadership.ifPresent(term -> term.reported(reported, now));
             case Connected(Id<Node> node, String session, long generation) ->
-                leadership.ifPresent(own -> own.connected(node, session, generation, now));
-            case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(own -> own.answered(ago));
-            case ClockJumped(Duration by) -> leadership.ifPresent(own -> own.clockJumped(by));
+                leadership.ifPresent(term -> term.connected(node, session, generation, now));
+            case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(term -> term.answered(ago));
+            case ClockJumped(Duration by) -> leadership.ifPresent(term -> term.clockJumped(by));
             case Woken _ -> {}
         }
-        leadership.ifPresent(own -> own.advance(now, effects));
+        leadership.ifPresent(term -> term.advance(now, effects));
         return effects;
     }
 
@@ -88,7 +88,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     /// makes it look for the leader again.
     private void heartbeatReceived(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
         boolean isKnown = leadership
-                .filter(own -> own.dispatcher().heartbeatReceived(node, session, own.time(now)))
+                .filter(term -> term.dispatcher().heartbeatReceived(node, session, term.time(now)))
                 .isPresent();
         if (!isKnown) {
             effects.add(new ManagerEffect.EndSession(node, session, "this manager does not know the session"));
@@ -96,16 +96,16 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     }
 
     private void stepDown(Answer parting, List<ManagerEffect> effects) {
-        leadership.ifPresent(own -> {
-            own.end(parting, effects);
-            batches = own.batches();
+        leadership.ifPresent(term -> {
+            term.end(parting, effects);
+            batches = term.batches();
         });
         leadership = Optional.empty();
     }
 
     private void ask(Asked asked, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
-                own -> own.asked(asked, effects),
+                term -> term.asked(asked, effects),
                 () -> effects.add(new ManagerEffect.Reply(asked.request(), Answers.NO_LEADER)));
     }
 

@@ -56,17 +56,17 @@ final class Sweep {
                 continue;
             }
             Id<Service> next = services.next();
-            Collection<Task> own = view.tasksOf(next);
+            Collection<Task> ofService = view.tasksOf(next);
             // Only the whole of a job or a global service shows what it lacks.
             boolean hasParts = view.services()
                     .find(next)
                     .filter(service -> !(service.spec().mode() instanceof Mode.Replicated))
                     .isEmpty();
-            if (hasParts && own.size() > limits.sweepTasks()) {
-                tasks = own.iterator();
+            if (hasParts && ofService.size() > limits.sweepTasks()) {
+                tasks = ofService.iterator();
             } else {
                 agenda.wake(next);
-                looks += own.size();
+                looks += ofService.size();
             }
         }
         due = now.plus(isUnderWay() ? PAUSE : limits.sweep());

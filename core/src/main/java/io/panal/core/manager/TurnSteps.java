@@ -138,10 +138,10 @@ final class TurnSteps {
             case Change.Put(Volume volume) -> {
                 Optional<Volume> former = before.volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
-                if (former.filter(own ->
-                                own.owner().equals(volume.owner()) && phase(own).equals(phase(volume)))
+                if (former.filter(old ->
+                                old.owner().equals(volume.owner()) && phase(old).equals(phase(volume)))
                         .isEmpty()) {
-                    former.ifPresent(own -> wake(own, after, agenda));
+                    former.ifPresent(old -> wake(old, after, agenda));
                     wake(volume, after, agenda);
                 }
             }

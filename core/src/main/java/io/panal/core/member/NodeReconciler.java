@@ -29,8 +29,8 @@ public final class NodeReconciler {
         this.facts = facts;
         disk = facts.disk();
         keys = facts.keys();
-        long own = disk.log().map(Membership.LogId::generation).orElse(0L);
-        orders = facts.orders().filter(given -> given.generation() >= own);
+        long generation = disk.log().map(Membership.LogId::generation).orElse(0L);
+        orders = facts.orders().filter(given -> given.generation() >= generation);
     }
 
     /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
@@ -132,7 +132,7 @@ public final class NodeReconciler {
         long newest = Math.max(
                 facts.newestGeneration(),
                 orders.map(Membership.Orders::generation).orElse(0L));
-        if (disk.log().filter(own -> own.generation() < newest).isPresent()) {
+        if (disk.log().filter(log -> log.generation() < newest).isPresent()) {
             return closedFor(Step.KEEP_FORMER_LOG);
         }
         if (disk.log().isEmpty() && isIn(Phase.WORKER)) {

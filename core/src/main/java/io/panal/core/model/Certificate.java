@@ -72,7 +72,7 @@ public record Certificate(
     }
 
     public Certificate renewing(Renewal next) {
-        return new Certificate(id, meta, issued.map(own -> own.renewing(next)), order, failure);
+        return new Certificate(id, meta, issued.map(current -> current.renewing(next)), order, failure);
     }
 
     /// Nodes keep serving the former certificate.

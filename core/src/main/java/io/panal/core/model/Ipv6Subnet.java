@@ -99,8 +99,8 @@ public record Ipv6Subnet(long high, long low, int bits) {
     /// The IPv4 address of the owner of an address in this subnet.
     public Optional<Long> ipv4Of(String address) {
         return parse(address.replaceFirst("/.*", ""))
-                .filter(own -> own.high == high && (own.low & ~IPV4) == low)
-                .map(own -> own.low & IPV4);
+                .filter(subnet -> subnet.high == high && (subnet.low & ~IPV4) == low)
+                .map(subnet -> subnet.low & IPV4);
     }
 
     private String base() {

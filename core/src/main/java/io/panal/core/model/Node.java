@@ -199,8 +199,8 @@ public record Node(
 
     /// Whether it gets new tasks only if no other node accepts them.
     public boolean isImpaired() {
-        List<Condition> own = conditions();
-        return !own.isEmpty() && own.stream().anyMatch(Condition::hindersTasks);
+        List<Condition> reported = conditions();
+        return !reported.isEmpty() && reported.stream().anyMatch(Condition::hindersTasks);
     }
 
     public Node attached(List<Task.Attachment> given) {
@@ -249,12 +249,12 @@ public record Node(
     public List<String> senderAddresses() {
         Stream<String> advertised = managerAddress.stream()
                 .map(address -> address.replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", ""));
-        Stream<String> own = description.stream()
+        Stream<String> addresses = description.stream()
                 .flatMap(said -> said.hostAddresses().stream())
                 .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
                 .filter(address -> address.length() <= ADDRESS_CHARACTERS_MAX)
                 .limit(ADDRESSES_MAX);
-        return Stream.concat(Stream.concat(Stream.of(status.addr()), advertised), own)
+        return Stream.concat(Stream.concat(Stream.of(status.addr()), advertised), addresses)
                 .toList();
     }
 

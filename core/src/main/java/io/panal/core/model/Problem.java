@@ -106,7 +106,7 @@ public record Problem(
                 since,
                 cause,
                 cure,
-                node.map(own -> own.id().value()).orElse(""),
+                node.map(culprit -> culprit.id().value()).orElse(""),
                 refersToTasks);
     }
 }

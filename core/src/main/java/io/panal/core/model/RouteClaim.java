@@ -54,7 +54,8 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
     /// The auth services in a service's labels, also those of middlewares that only other services use.
     public static List<RouteRule.ForwardAuth> authServices(Map<String, String> labels, boolean readsTraefik) {
         Stream<String> ofTraefik = readsTraefik
-                ? TraefikMiddleware.allOf(labels).values().stream().flatMap(own -> own.authAddress().stream())
+                ? TraefikMiddleware.allOf(labels).values().stream()
+                        .flatMap(middleware -> middleware.authAddress().stream())
                 : Stream.empty();
         Stream<RouteRule.ForwardAuth> parsed = ofTraefik.flatMap(address -> {
             try {

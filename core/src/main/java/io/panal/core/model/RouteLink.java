@@ -19,7 +19,8 @@ public enum RouteLink {
             case ASKS -> RouteClaim.authServices(spec.labels(), true).stream().map(RouteRule.ForwardAuth::service);
             case IS_CALLED ->
                 Stream.concat(
-                        Stream.of(spec.name()), spec.wantedNetworks().stream().flatMap(own -> own.aliases().stream()));
+                        Stream.of(spec.name()),
+                        spec.wantedNetworks().stream().flatMap(target -> target.aliases().stream()));
             case COVERS ->
                 spec.routeClaim().routers().stream()
                         .flatMap(router -> router.routes().stream())

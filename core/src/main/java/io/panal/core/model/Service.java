@@ -133,8 +133,9 @@ public record Service(
         if (scaling.isEmpty() || next.scalePolicy().isEmpty()) {
             return Optional.empty();
         }
-        return scaling.map(own -> own.withBaseVersion(0))
-                .map(own -> next.scalePolicy().equals(spec.scalePolicy()) ? own : own.withOverload(Optional.empty()));
+        return scaling.map(state -> state.withBaseVersion(0))
+                .map(state ->
+                        next.scalePolicy().equals(spec.scalePolicy()) ? state : state.withOverload(Optional.empty()));
     }
 
     /// The leader has followed the load. That is no update: the previous spec stays.
@@ -177,7 +178,7 @@ public record Service(
     /// Whether no user has changed it after this version, and the leader has scaled it.
     public boolean isOnlyScaledSince(long version) {
         return version <= meta.version().index()
-                && scaling.filter(own -> own.baseVersion() > 0 && own.baseVersion() <= version)
+                && scaling.filter(state -> state.baseVersion() > 0 && state.baseVersion() <= version)
                         .isPresent();
     }
 

@@ -44,8 +44,8 @@ public record ServiceExtensions(
 
     /// What each task of the service is to know of it.
     public Optional<TaskExtensions> ofTask() {
-        var own = new TaskExtensions(hooks, host);
-        return own.equals(TaskExtensions.NONE) ? Optional.empty() : Optional.of(own);
+        var ofTask = new TaskExtensions(hooks, host);
+        return ofTask.equals(TaskExtensions.NONE) ? Optional.empty() : Optional.of(ofTask);
     }
 
     /// The labels for these settings. Settings with default values have no label.

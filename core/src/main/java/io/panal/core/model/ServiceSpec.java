@@ -79,7 +79,7 @@ public record ServiceSpec(
         return !labels.containsKey(TraefikLabels.ENABLE)
                         && taskTemplate
                                 .containerSpec()
-                                .filter(own -> TraefikLabels.isEnabled(own.labels()))
+                                .filter(container -> TraefikLabels.isEnabled(container.labels()))
                                 .isPresent()
                 ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED, List.of())
                 : claim;

@@ -142,7 +142,7 @@ public record Task(
 
     public Task assignedTo(Id<Node> node, Instant now) {
         if (status.state().compareTo(TaskState.ASSIGNED) >= 0
-                || nodeId.filter(own -> !own.equals(node)).isPresent()) {
+                || nodeId.filter(assigned -> !assigned.equals(node)).isPresent()) {
             throw new IllegalStateException(
                     "task %s is %s on %s, not to be assigned to %s".formatted(id, status.state(), nodeId, node));
         }

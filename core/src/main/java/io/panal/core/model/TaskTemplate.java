@@ -113,8 +113,8 @@ public final class TaskTemplate {
         for (String name : OF_EACH_TASK) {
             if (name.startsWith(above + ".") && values.containsKey(name)) {
                 String field = name.substring(above.length() + 1).split("\\.", -1)[0];
-                String own = above + "." + field;
-                fields.computeIfAbsent(field, _ -> own.equals(name) ? values.get(name) : row(own));
+                String path = above + "." + field;
+                fields.computeIfAbsent(field, _ -> path.equals(name) ? values.get(name) : row(path));
             }
         }
         if (above.equals(".Service")) {

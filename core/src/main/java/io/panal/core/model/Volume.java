@@ -52,9 +52,9 @@ public record Volume(
         Home next(Optional<Node> owner, String transfer, boolean isMoved) {
             Optional<Id<Node>> at = owner.map(Node::id);
             List<Former> all = Stream.concat(
-                            former.stream().map(own -> new Former(own.node(), own.isMoved() && isMoved)),
-                            node.stream().map(own -> new Former(own, isMoved)))
-                    .filter(own -> !at.equals(Optional.of(own.node())))
+                            former.stream().map(holder -> new Former(holder.node(), holder.isMoved() && isMoved)),
+                            node.stream().map(holder -> new Former(holder, isMoved)))
+                    .filter(holder -> !at.equals(Optional.of(holder.node())))
                     .toList();
             return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all, false);
         }
@@ -301,7 +301,7 @@ public record Volume(
 
     /// Whether a transfer needs all its tasks to be stopped.
     public boolean isHeld() {
-        return transfer().filter(own -> own.phase() != Phase.COPYING).isPresent();
+        return transfer().filter(transfer -> transfer.phase() != Phase.COPYING).isPresent();
     }
 
     /// The nodes that get orders about it: its owner, former owners, and a transfer's target.
@@ -366,8 +366,9 @@ public record Volume(
 
     /// A former owner has set its copy aside, or is no longer in the swarm.
     public Volume releasedBy(Id<Node> node) {
-        List<Former> rest =
-                home.former().stream().filter(own -> !own.node().equals(node)).toList();
+        List<Former> rest = home.former().stream()
+                .filter(owner -> !owner.node().equals(node))
+                .toList();
         return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
     }
 

@@ -51,7 +51,7 @@ public record CertificatePlan(
         /// @param earliest the time that the authority names for the next attempt
         public Certificate failed(String why, boolean isCounted, Instant now, Optional<Instant> earliest) {
             Optional<Certificate.Failure> former = present.failure()
-                    .filter(own -> own.source().equals(source.key()) && (own.isCounted() || !isCounted));
+                    .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
             int count = former.map(Certificate.Failure::count).orElse(0) + 1;
             Duration wait = (isCounted ? FIRST_COUNTED_WAIT : FIRST_WAIT).multipliedBy(1L << Math.min(count - 1, 20));
             Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? LONGEST_COUNTED_WAIT : LONGEST_WAIT)));
@@ -65,13 +65,13 @@ public record CertificatePlan(
 
         /// The certificate that this source has given.
         public Optional<Certificate.Issued> issued() {
-            return present.issued().filter(own -> own.source().equals(source.key()));
+            return present.issued().filter(issued -> issued.source().equals(source.key()));
         }
 
         /// Whether the swarm has made it while the leader's clock was ahead.
         private boolean isNotYetValid(Instant now) {
             return source instanceof CertificateSource.Local
-                    && issued().filter(own -> own.end()
+                    && issued().filter(issued -> issued.end()
                                     .minus(LOCAL_VALIDITY)
                                     .minus(BACKDATED)
                                     .isAfter(now))
@@ -82,12 +82,12 @@ public record CertificatePlan(
             Optional<Instant> due = issued().isEmpty()
                             || isNotYetValid(now)
                             || present.order()
-                                    .filter(own -> own.source().equals(source.key()))
+                                    .filter(order -> order.source().equals(source.key()))
                                     .isPresent()
                     ? Optional.of(Instant.EPOCH)
-                    : issued().flatMap(own -> own.renewal().at());
+                    : issued().flatMap(issued -> issued.renewal().at());
             Optional<Instant> retry = present.failure()
-                    .filter(own -> own.source().equals(source.key()))
+                    .filter(failure -> failure.source().equals(source.key()))
                     .map(Certificate.Failure::retryAt)
                     .filter(now.plus(IMPLAUSIBLE_WAIT)::isAfter);
             return due.map(at -> retry.filter(at::isBefore).orElse(at));
@@ -104,7 +104,7 @@ public record CertificatePlan(
                 var job = new Job(
                         view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host)), source);
                 Optional<Instant> askAt =
-                        job.issued().flatMap(own -> own.renewal().askAt());
+                        job.issued().flatMap(issued -> issued.renewal().askAt());
                 if (isDue(job.obtainAt(now), now, times)) {
                     obtain.add(job);
                 } else if (isDue(askAt, now, times)) {
@@ -116,7 +116,7 @@ public record CertificatePlan(
         List<Certificate> forget = new ArrayList<>();
         for (Certificate stored : view.certificates().all()) {
             Optional<Certificate.Order> inDns =
-                    stored.order().filter(own -> own.record().isPresent());
+                    stored.order().filter(order -> order.record().isPresent());
             if (!hosts.containsKey(stored.host()) && inDns.isPresent()) {
                 abandon.add(
                         new Job(stored, new CertificateSource.Acme(inDns.get().source())));
@@ -137,7 +137,11 @@ public record CertificatePlan(
     /// A stack that is removed and deployed again must cost no new order, and must not skip a wait.
     private static Instant keptUntil(Certificate unused) {
         Stream<Instant> end =
-                unused.issued().filter(own -> own.source().startsWith("https:")).map(Certificate.Issued::end).stream();
+                unused
+                        .issued()
+                        .filter(issued -> issued.source().startsWith("https:"))
+                        .map(Certificate.Issued::end)
+                        .stream();
         Stream<Instant> wait =
                 unused.failure().filter(Certificate.Failure::isCounted).map(Certificate.Failure::retryAt).stream();
         return Stream.concat(end, wait).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);

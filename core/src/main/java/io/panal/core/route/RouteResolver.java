@@ -62,8 +62,8 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
                     ? ofTraefik(spec, claim)
                     : claim.routes().stream()
                             .map(route -> route.withRules(route.rules().stream()
-                                    .map(rule -> rule instanceof RouteRule.Passwords own
-                                            ? new RouteRule.Passwords(users, own.realm(), own.userHeader())
+                                    .map(rule -> rule instanceof RouteRule.Passwords passwords
+                                            ? new RouteRule.Passwords(users, passwords.realm(), passwords.userHeader())
                                             : located(rule, spec))
                                     .toList()))
                             .toList();
@@ -99,8 +99,9 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
             Route.requireWeight(weight);
             for (Route named : router.routes()) {
                 requireVisible(named, router, covering);
-                Route route = named.withRules(
-                        middlewares.stream().flatMap(own -> rules(own, named)).toList());
+                Route route = named.withRules(middlewares.stream()
+                        .flatMap(middleware -> rules(middleware, named))
+                        .toList());
                 if (router.needsGuard() && !route.isGuarded()) {
                     throw new IllegalArgumentException(
                             "only labels of Traefik 1 protect the service: replace them by a middleware, or remove them");
@@ -214,8 +215,8 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
                 .toList();
         List<String> near = called.stream()
                 .filter(other -> other.wantedNetworks().stream()
-                        .anyMatch(own ->
-                                networks.contains(own.target()) && own.aliases().contains(name)))
+                        .anyMatch(target -> networks.contains(target.target())
+                                && target.aliases().contains(name)))
                 .map(ServiceSpec::name)
                 .toList();
         return Stream.of(asker.labels().getOrDefault(STACK, "") + "_" + name, name)

@@ -1,5 +1,6 @@
 package io.panal.core.route;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -23,7 +24,7 @@ import java.util.Optional;
 /// @param name host and path; empty for a service whose labels are not understood
 /// @param ready the tasks that get requests
 /// @param issuer the issuer of the certificate that nodes serve; empty if there is none
-/// @param own whether the user must renew it
+/// @param isUserSupplied whether the user must renew it
 /// @param problem why there is no route, no certificate, or no new one; empty if all is well
 public record RouteStatus(
         String name,
@@ -32,7 +33,7 @@ public record RouteStatus(
         long ready,
         String issuer,
         Optional<Instant> end,
-        boolean own,
+        @JsonProperty("Own") boolean isUserSupplied,
         String problem,
         boolean asleep) {
 
@@ -47,7 +48,7 @@ public record RouteStatus(
         if (end.filter(now::isAfter).isPresent()) {
             return Optional.of("the certificate has expired");
         }
-        return end.filter(at -> own && at.isBefore(now.plus(LEAST_LIFE_OF_OWN)))
+        return end.filter(at -> isUserSupplied && at.isBefore(now.plus(LEAST_LIFE_OF_OWN)))
                 .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
     }
 
@@ -79,7 +80,7 @@ public record RouteStatus(
     }
 
     private RouteStatus withProblem(String why) {
-        return new RouteStatus(name, service, port, ready, issuer, end, own, why, asleep);
+        return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, why, asleep);
     }
 
     private static Optional<String> closedByAuth(Route route, RouteClaim claim, View view) {
@@ -97,8 +98,8 @@ public record RouteStatus(
         Optional<Id<Network>> ingress = view.ingress().map(Network::id);
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
-                .filter(task ->
-                        task.networksAttachments().stream().anyMatch(own -> ingress.equals(Optional.of(own.network()))))
+                .filter(task -> task.networksAttachments().stream()
+                        .anyMatch(attachment -> ingress.equals(Optional.of(attachment.network()))))
                 .count();
     }
 
@@ -106,7 +107,7 @@ public record RouteStatus(
         Optional<Certificate.Issued> issued = job.present().issued();
         Optional<Certificate.Failure> failure = job.present()
                 .failure()
-                .filter(own -> own.source().equals(job.source().key()));
+                .filter(last -> last.source().equals(job.source().key()));
         return new RouteStatus(
                 route.name(),
                 service.spec().name(),
@@ -117,8 +118,8 @@ public record RouteStatus(
                 job.source() instanceof CertificateSource.Own,
                 job.source() instanceof CertificateSource.None(String why)
                         ? why
-                        : failure.map(own -> "%s (next attempt at %s)"
-                                        .formatted(own.why(), own.retryAt().truncatedTo(ChronoUnit.SECONDS)))
+                        : failure.map(last -> "%s (next attempt at %s)"
+                                        .formatted(last.why(), last.retryAt().truncatedTo(ChronoUnit.SECONDS)))
                                 .orElse(""),
                 service.isAsleep());
     }

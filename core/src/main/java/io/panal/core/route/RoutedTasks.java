@@ -60,12 +60,12 @@ public final class RoutedTasks {
         return service.previousSpec().stream()
                 .flatMap(spec -> Routes.of(spec, view).stream())
                 .filter(former -> routes.stream()
-                        .anyMatch(own -> own.name().equals(former.name()) && own.port() != former.port()))
+                        .anyMatch(route -> route.name().equals(former.name()) && route.port() != former.port()))
                 .map(former -> former.withRules(List.of()))
                 .toList();
     }
 
     private static Optional<ContainerSpec> container(Id<Revision> revision, View view) {
-        return view.revisions().find(revision).flatMap(own -> own.spec().containerSpec());
+        return view.revisions().find(revision).flatMap(stored -> stored.spec().containerSpec());
     }
 }

@@ -18,7 +18,7 @@ final class Entitlement {
         return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && isOf(view.revisionOf(task), image))
                 || view.volumesOn(node).stream()
                         .filter(volume -> volume.transfer()
-                                        .filter(own -> own.target().equals(node))
+                                        .filter(transfer -> transfer.target().equals(node))
                                         .isPresent()
                                 || volume.backups().current().isPresent())
                         .flatMap(volume -> VolumeClaims.users(volume.name(), view).stream())

@@ -36,7 +36,8 @@ public final class NeededImages {
         for (Revision revision : view.revisions().all()) {
             boolean isInUse = view.services()
                             .find(revision.serviceId())
-                            .filter(own -> own.revision().equals(revision.id()) || revision.isKeptForRollbackOf(own))
+                            .filter(service ->
+                                    service.revision().equals(revision.id()) || revision.isKeptForRollbackOf(service))
                             .isPresent()
                     || view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isOf(revision, task));
             if (isInUse) {
@@ -57,7 +58,7 @@ public final class NeededImages {
         Stream.concat(
                         spec.containerSpec().stream().map(ContainerSpec::image),
                         extensions.stream()
-                                .flatMap(own -> own.hooks().preStart().stream())
+                                .flatMap(extras -> extras.hooks().preStart().stream())
                                 .map(ServiceExtensions.Hook::image))
                 .filter(name -> !name.isEmpty())
                 .forEach(name -> keys.add(key(name)));

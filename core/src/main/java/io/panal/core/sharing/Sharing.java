@@ -110,7 +110,8 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     }
 
     private void settle(View view, List<SharingEffect> effects) {
-        Optional<Id<Node>> wanted = view.cluster().flatMap(own -> own.spec().registryKeeper());
+        Optional<Id<Node>> wanted =
+                view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
         if (!wanted.equals(keeper) && view.version() >= keeperSince) {
             keeper = wanted;
             keeperSince = view.version();

@@ -149,7 +149,7 @@ final class Indexes {
                         new Index<>(
                                 BY_NETWORK,
                                 node -> node.attachments().stream()
-                                        .map(own -> own.network().value())
+                                        .map(attachment -> attachment.network().value())
                                         .toList()),
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
@@ -277,8 +277,8 @@ final class Indexes {
     private static List<String> files(Service service) {
         return service.spec().taskTemplate().containerSpec().stream()
                 .flatMap(container -> Stream.concat(
-                        container.secrets().stream().map(own -> own.secretId()),
-                        container.configs().stream().map(own -> own.configId())))
+                        container.secrets().stream().map(reference -> reference.secretId()),
+                        container.configs().stream().map(reference -> reference.configId())))
                 .distinct()
                 .toList();
     }

@@ -76,14 +76,15 @@ public final class Mounts implements Derived<Mounts> {
         namesOf(service).forEach(former -> slots.put(former, new ArrayList<>()));
         for (int slot = 1; slot <= uses.size(); slot++) {
             for (VolumeUse use : uses.get(slot - 1)) {
-                List<Integer> own = slots.computeIfAbsent(use.name(), _ -> new ArrayList<>());
-                if (own.isEmpty() || own.getLast() != slot) {
-                    own.add(slot);
+                List<Integer> numbers = slots.computeIfAbsent(use.name(), _ -> new ArrayList<>());
+                if (numbers.isEmpty() || numbers.getLast() != slot) {
+                    numbers.add(slot);
                 }
             }
         }
         Map<String, List<User>> users = new LinkedHashMap<>();
-        slots.forEach((name, own) -> users.put(name, replaced(usersOf(name), new User(service, List.copyOf(own)))));
+        slots.forEach((name, numbers) ->
+                users.put(name, replaced(usersOf(name), new User(service, List.copyOf(numbers)))));
         return new Mounts(
                 byService.with(Map.of(service.value(), uses), Mounts::unlessEmpty),
                 byVolume.with(users, Mounts::unlessEmpty));

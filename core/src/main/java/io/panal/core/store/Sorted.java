@@ -22,8 +22,8 @@ final class Sorted<E> {
     /// @param number never decreases from one element to the next
     record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> whole) {
         Place<E> of(E element) {
-            long own = number.applyAsLong(element);
-            return new Place<>(own, own, other -> whole.compare(other, element));
+            long position = number.applyAsLong(element);
+            return new Place<>(position, position, other -> whole.compare(other, element));
         }
     }
 
@@ -237,7 +237,7 @@ final class Sorted<E> {
     /// @param inside 0, or 1 to count those in the range too
     private int rank(Place<E> place, int inside) {
         Place<E> edge =
-                new Place<>(place.first(), place.last(), own -> place.side().applyAsInt(own) < inside ? -1 : 1);
+                new Place<>(place.first(), place.last(), element -> place.side().applyAsInt(element) < inside ? -1 : 1);
         int rank = 0;
         Branch branch = root;
         while (!branch.isLeaf()) {

@@ -51,7 +51,7 @@ public final class Table<T extends Stored<T>> {
 
     public Optional<T> find(Id<T> id) {
         long number = Sorted.number(id.value(), NUMBERED);
-        return rows.find(new Sorted.Place<>(number, number, own -> own.id().compareTo(id)));
+        return rows.find(new Sorted.Place<>(number, number, row -> row.id().compareTo(id)));
     }
 
     /// @throws IllegalStateException if there is no such object, which only a bug can cause
@@ -69,9 +69,9 @@ public final class Table<T extends Stored<T>> {
         return rows.in(new Sorted.Place<>(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
-                own -> own.id().value().startsWith(beginning)
+                row -> row.id().value().startsWith(beginning)
                         ? 0
-                        : own.id().value().compareTo(beginning)));
+                        : row.id().value().compareTo(beginning)));
     }
 
     /// The object with the highest id.

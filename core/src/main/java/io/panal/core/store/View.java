@@ -159,7 +159,8 @@ public final class View {
     }
 
     public HttpsSettings httpsSettings() {
-        return new HttpsSettings(cluster().map(own -> own.spec().labels()).orElse(Map.of()));
+        return new HttpsSettings(
+                cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of()));
     }
 
     /// The services whose labels ask for routes, also with Traefik's labels that the swarm does not read.
@@ -344,7 +345,7 @@ public final class View {
     /// The tasks created from a revision. Searches all tasks of its service.
     public Collection<Task> tasksFrom(Id<Revision> revision) {
         return revisions().find(revision).stream()
-                .flatMap(own -> tasksOf(own.serviceId()).stream())
+                .flatMap(stored -> tasksOf(stored.serviceId()).stream())
                 .filter(task -> task.origin().revision().equals(revision))
                 .toList();
     }

@@ -58,11 +58,11 @@ final class Run {
         if (manner == Manner.STRICT) {
             charge(name, arguments);
         }
-        TemplateFunction own = added.get(name);
-        if (own == null) {
+        TemplateFunction custom = added.get(name);
+        if (custom == null) {
             return Functions.call(name, arguments);
         }
-        return manner == Manner.HEADER ? Functions.text(arguments, arguments.size() - 1) : own.call(arguments);
+        return manner == Manner.HEADER ? Functions.text(arguments, arguments.size() - 1) : custom.call(arguments);
     }
 
     /// Pays before a call for the longest text that it can make.

@@ -27,7 +27,8 @@ public record ImagePatterns(List<String> patterns) {
         return patterns.isEmpty()
                 || patterns.stream()
                         .map(ImagePatterns::expression)
-                        .anyMatch(own -> name.matches(own) || repository(name).matches(own));
+                        .anyMatch(pattern ->
+                                name.matches(pattern) || repository(name).matches(pattern));
     }
 
     private static String expression(String pattern) {

@@ -79,7 +79,7 @@ public final class Repositories {
 
     /// Whether a snapshot is the swarm's own, or that of a swarm from which it was restored. One without an author
     /// counts too, because `restic copy` adds none.
-    public static boolean isAncestor(String author, String own) {
-        return author.isEmpty() || (own + ".").startsWith(author + ".");
+    public static boolean isAncestor(String author, String descendant) {
+        return author.isEmpty() || (descendant + ".").startsWith(author + ".");
     }
 }

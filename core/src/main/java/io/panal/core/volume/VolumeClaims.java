@@ -166,13 +166,13 @@ public final class VolumeClaims {
             for (Mounts.User user : view.mounts().usersOf(next)) {
                 Service service = view.services().require(user.service());
                 for (int slot : user.slots()) {
-                    List<String> own = view.mounts().bySlot(service.id()).get(slot - 1).stream()
+                    List<String> ofSlot = view.mounts().bySlot(service.id()).get(slot - 1).stream()
                             .filter(connects)
                             .map(VolumeUse::name)
                             .toList();
-                    if (own.contains(next)) {
-                        slots.put(service.id() + " " + own, service);
-                        own.stream().filter(names::add).forEach(open::add);
+                    if (ofSlot.contains(next)) {
+                        slots.put(service.id() + " " + ofSlot, service);
+                        ofSlot.stream().filter(names::add).forEach(open::add);
                     }
                 }
             }

@@ -55,17 +55,19 @@ public final class VolumeWriters {
     }
 
     private static boolean bothWrite(Service one, Service other) {
-        Set<String> own = VolumeUse.all(one)
+        Set<String> written = VolumeUse.all(one)
                 .filter(VolumeUse::isWritable)
                 .map(VolumeUse::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return VolumeUse.all(other).anyMatch(use -> use.isWritable() && own.contains(use.name()));
+        return VolumeUse.all(other).anyMatch(use -> use.isWritable() && written.contains(use.name()));
     }
 
     /// Whether a compose file lets the service share volumes. Then another service may have pinned one that this has
     /// on each node.
     private static boolean hasSharers(Service service, View view) {
-        return service.deployment().flatMap(own -> own.sharers().findAny()).isPresent()
+        return service.deployment()
+                        .flatMap(deployment -> deployment.sharers().findAny())
+                        .isPresent()
                 || sharers(service, view)
                         .flatMap(other -> other.deployment().stream())
                         .flatMap(Deployment::sharers)
@@ -75,7 +77,7 @@ public final class VolumeWriters {
     /// Whether the stock client may still send other services of its file.
     private static boolean isIncomplete(Service service) {
         return service.deployment()
-                .filter(own -> !own.id().isEmpty() && !own.isListed())
+                .filter(deployment -> !deployment.id().isEmpty() && !deployment.isListed())
                 .isPresent();
     }
 
@@ -94,7 +96,8 @@ public final class VolumeWriters {
 
     private static boolean names(Service one, Service other) {
         return one.deployment()
-                .filter(own -> own.companions().contains(other.spec().name()))
+                .filter(deployment ->
+                        deployment.companions().contains(other.spec().name()))
                 .isPresent();
     }
 
@@ -105,11 +108,12 @@ public final class VolumeWriters {
         Map<String, VolumeUse> former = new TreeMap<>();
         view.services()
                 .find(next.id())
-                .ifPresent(own ->
-                        VolumeUse.all(own).filter(VolumeUse::isWritable).forEach(use -> former.put(use.name(), use)));
+                .ifPresent(service -> VolumeUse.all(service)
+                        .filter(VolumeUse::isWritable)
+                        .forEach(use -> former.put(use.name(), use)));
         boolean wasActive = view.services()
                 .find(next.id())
-                .filter(own -> isActive(own, view))
+                .filter(service -> isActive(service, view))
                 .isPresent();
         boolean isIdle =
                 next.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0 && !next.isAsleep();
@@ -160,7 +164,8 @@ public final class VolumeWriters {
         // All slots have the same scattered volumes, and this runs for each waiting task.
         Optional<String> several = Stream.of(service)
                 .filter(VolumeWriters::isIncomplete)
-                .flatMap(own -> VolumeUse.of(own, own.spec().taskTemplate(), 1).stream())
+                .flatMap(
+                        incomplete -> VolumeUse.of(incomplete, incomplete.spec().taskTemplate(), 1).stream())
                 .flatMap(use -> severalTasks(service, use, view).stream())
                 .findFirst();
         return several.isPresent() && !hasRun(service, view) && !hasSharers(service, view) ? several : Optional.empty();
@@ -202,14 +207,14 @@ public final class VolumeWriters {
     public static Optional<String> awaited(Task task, View view) {
         return view.services()
                 .find(task.serviceId())
-                .flatMap(own -> VolumeClaims.uses(task, view).stream()
+                .flatMap(service -> VolumeClaims.uses(task, view).stream()
                         .filter(VolumeUse::isWritable)
-                        .flatMap(use -> rivals(own, use, view))
-                        .filter(rival ->
-                                runs(rival.service(), view) || (isOlder(rival.service(), own) && !runs(own, view)))
+                        .flatMap(use -> rivals(service, use, view))
+                        .filter(rival -> runs(rival.service(), view)
+                                || (isOlder(rival.service(), service) && !runs(service, view)))
                         .findFirst()
                         .map(Rival::advice)
-                        .or(() -> severalNewTasks(own, view)));
+                        .or(() -> severalNewTasks(service, view)));
     }
 
     private static boolean runs(Service service, View view) {

@@ -21,7 +21,7 @@ class AllowedFieldsTest {
     /// The paths of a record's fields that are not allowed, in lower case.
     private static Stream<String> others(String path, Type type, Set<String> allowed) {
         List<String> known = allowed.stream()
-                .map(own -> own.toLowerCase(Locale.ROOT)
+                .map(field -> field.toLowerCase(Locale.ROOT)
                         .replace("_dir", "directory")
                         .replace("_", ""))
                 .toList();
@@ -31,7 +31,7 @@ class AllowedFieldsTest {
         if (type instanceof ParameterizedType outer) {
             return others(path, outer.getActualTypeArguments()[0], allowed);
         }
-        return known.stream().noneMatch(own -> own.startsWith(path + "."))
+        return known.stream().noneMatch(field -> field.startsWith(path + "."))
                 ? Stream.of(path.replaceFirst("^.(tasktemplate.(containerspec.)?)?", ""))
                 : Stream.of(((Class<?>) type).getRecordComponents())
                         .flatMap(field -> others(

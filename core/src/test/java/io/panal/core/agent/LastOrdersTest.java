@@ -239,10 +239,10 @@ class LastOrdersTest {
             for (OrderChanges.Members members : news.changes().overlays()) {
                 for (NetworkOrders.Balanced sent : members.services().put()) {
                     List<NetworkOrders.Backend> known = former.network().overlays().stream()
-                            .filter(own -> own.id().equals(members.network()))
-                            .flatMap(own -> own.services().stream())
-                            .filter(own -> own.id().equals(sent.id()))
-                            .flatMap(own -> own.backends().stream())
+                            .filter(overlay -> overlay.id().equals(members.network()))
+                            .flatMap(overlay -> overlay.services().stream())
+                            .filter(service -> service.id().equals(sent.id()))
+                            .flatMap(service -> service.backends().stream())
                             .toList();
                     if (!known.isEmpty()) {
                         spared++;

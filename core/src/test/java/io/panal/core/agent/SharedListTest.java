@@ -18,7 +18,7 @@ class SharedListTest {
     private record Entry(String key, int value) {}
 
     private static final Function<Entry, Optional<Entry>> ODD =
-            entry -> Optional.of(entry).filter(own -> own.value() % 2 == 1);
+            entry -> Optional.of(entry).filter(candidate -> candidate.value() % 2 == 1);
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4})
@@ -40,7 +40,7 @@ class SharedListTest {
             pages = pages.with(changes);
             shared.add(new SharedList<>(pages, ODD));
             plain.add(model.values().stream()
-                    .flatMap(own -> ODD.apply(own).stream())
+                    .flatMap(entry -> ODD.apply(entry).stream())
                     .toList());
 
             assertThat(List.copyOf(shared.getLast())).isEqualTo(plain.getLast());

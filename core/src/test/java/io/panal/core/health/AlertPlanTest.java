@@ -60,8 +60,8 @@ class AlertPlanTest {
                 }
                 plan.sent(message, Instant.EPOCH, now);
                 arrived.add(Stream.concat(
-                                message.firing().stream().map(own -> "+" + own.cause()),
-                                message.resolved().stream().map(own -> "-" + own.cause()))
+                                message.firing().stream().map(problem -> "+" + problem.cause()),
+                                message.resolved().stream().map(problem -> "-" + problem.cause()))
                         .collect(Collectors.joining()));
             });
         }

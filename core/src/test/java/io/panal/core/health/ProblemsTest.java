@@ -58,7 +58,7 @@ class ProblemsTest {
 
     private static String told(List<Problem> problems) {
         return problems.stream()
-                .map(own -> "%s %s > %s".formatted(own.severity(), own.cause(), own.cure()))
+                .map(problem -> "%s %s > %s".formatted(problem.severity(), problem.cause(), problem.cure()))
                 .collect(Collectors.joining("; "));
     }
 

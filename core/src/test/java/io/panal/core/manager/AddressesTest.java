@@ -76,7 +76,7 @@ class AddressesTest {
                         .containsExactly(new Task.Attachment(host.id(), List.of(), List.of())));
         assertThat(cluster.view.nodes().all())
                 .allSatisfy(node -> assertThat(node.attachments())
-                        .noneMatch(own -> own.network().equals(host.id())));
+                        .noneMatch(attachment -> attachment.network().equals(host.id())));
     }
 
     @Test
@@ -166,11 +166,11 @@ class AddressesTest {
         assertThat(cluster.running(web)).hasSize(300);
         List<String> given = cluster.running(web).stream()
                 .flatMap(task -> task.networksAttachments().stream())
-                .flatMap(own -> own.addresses().stream())
+                .flatMap(attachment -> attachment.addresses().stream())
                 .toList();
         assertThat(given)
                 .doesNotHaveDuplicates()
-                .filteredOn(own -> own.startsWith("10.8."))
+                .filteredOn(address -> address.startsWith("10.8."))
                 .hasSize(48);
     }
 
@@ -319,7 +319,9 @@ class AddressesTest {
                 services.put(name, cluster.create(replicated(name, random.nextInt(16), "web:1", on(name))));
             } else {
                 cluster.ask(new Command.RemoveService(former));
-                cluster.view.networkNamed(name).ifPresent(own -> cluster.ask(new Command.RemoveNetwork(own.id())));
+                cluster.view
+                        .networkNamed(name)
+                        .ifPresent(network -> cluster.ask(new Command.RemoveNetwork(network.id())));
             }
             cluster.nodes.values().forEach(node -> node.ends = random.nextInt(3) > 0);
             cluster.advance(Duration.ofMillis(random.nextInt(900)));

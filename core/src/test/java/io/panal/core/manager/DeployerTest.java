@@ -85,7 +85,7 @@ class DeployerTest {
     private Command command(String id, String path, String body) {
         long version = cluster.view
                 .serviceNamed("shop_web")
-                .map(own -> own.meta().version().index())
+                .map(service -> service.meta().version().index())
                 .orElse(0L);
         Query query = Query.parse("version=" + version + (id.equals("rollback") ? "&rollback=previous" : ""));
         ApiResult result = new ClusterApi(() -> id, new FakeKeys())

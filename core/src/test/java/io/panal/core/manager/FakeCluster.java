@@ -131,7 +131,7 @@ final class FakeCluster {
     }
 
     /// Sets the addresses of a node's interfaces.
-    void addresses(Id<Node> id, List<String> own) {
+    void addresses(Id<Node> id, List<String> addresses) {
         Node.Description was = nodes.get(id).description;
         describes(
                 id,
@@ -142,7 +142,7 @@ final class FakeCluster {
                         was.engine(),
                         was.tlsInfo(),
                         was.hostSubnets(),
-                        own,
+                        addresses,
                         was.transferPort()));
     }
 
@@ -210,11 +210,11 @@ final class FakeCluster {
         effects.add(effect);
         switch (effect) {
             case ManagerEffect.Propose(long _, long number, Batch batch) -> {
-                Fate own = fate;
+                Fate current = fate;
                 fate = Fate.COMMITTED;
-                if (own == Fate.LOST || isTooLarge(batch)) {
+                if (current == Fate.LOST || isTooLarge(batch)) {
                     events.add(
-                            own == Fate.LOST
+                            current == Fate.LOST
                                     ? new ManagerEvent.Abandoned(number, "lost")
                                     : new ManagerEvent.TooLarge(number));
                     return;
@@ -224,7 +224,7 @@ final class FakeCluster {
                 view = view.after(logged);
                 check.accept(view);
                 events.add(
-                        own == Fate.UNHEARD
+                        current == Fate.UNHEARD
                                 ? new ManagerEvent.Abandoned(number, "unheard")
                                 : new ManagerEvent.Committed(number, view));
             }

@@ -71,7 +71,8 @@ final class FakeNode {
         List<Report> reports = new ArrayList<>();
         List<Assignment> wanted = told.map(Assignments::tasks).orElse(List.of());
         tasks.keySet()
-                .removeIf(task -> wanted.stream().noneMatch(own -> own.task().equals(task)));
+                .removeIf(
+                        task -> wanted.stream().noneMatch(order -> order.task().equals(task)));
         for (Assignment assignment : wanted) {
             TaskState from = Optional.ofNullable(tasks.get(assignment.task()))
                     .map(TaskStatus::state)

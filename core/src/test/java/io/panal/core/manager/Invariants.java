@@ -31,7 +31,7 @@ final class Invariants {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
-                        .forEach(own -> assertThat(view.networks().find(own.network()))
+                        .forEach(attachment -> assertThat(view.networks().find(attachment.network()))
                                 .as("the network of %s", task)
                                 .isPresent());
             }
@@ -39,8 +39,8 @@ final class Invariants {
         view.nodes()
                 .all()
                 .forEach(node -> node.attachments()
-                        .forEach(own -> assertThat(view.networks()
-                                        .require(own.network())
+                        .forEach(attachment -> assertThat(view.networks()
+                                        .require(attachment.network())
                                         .spec()
                                         .ingress())
                                 .as("an address of %s", node)
@@ -96,13 +96,13 @@ final class Invariants {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
-                        .forEach(own -> given.add(own.network().value() + own.addresses()));
+                        .forEach(attachment -> given.add(attachment.network().value() + attachment.addresses()));
             }
         }
         view.nodes()
                 .all()
                 .forEach(node -> node.attachments()
-                        .forEach(own -> given.add(own.network().value() + own.addresses())));
+                        .forEach(attachment -> given.add(attachment.network().value() + attachment.addresses())));
         view.guests()
                 .all()
                 .forEach(guest ->
@@ -113,10 +113,10 @@ final class Invariants {
                     .forEach(vip -> given.add(vip.networkId().value() + "[" + vip.addr() + "]"));
         }
         for (Network network : view.networks().all()) {
-            network.allocation().ifPresent(own -> {
-                given.add("vxlan" + own.vxlanId());
+            network.allocation().ifPresent(allocation -> {
+                given.add("vxlan" + allocation.vxlanId());
                 if (!network.departing()) {
-                    own.subnets().forEach(subnet -> given.add(subnet.subnet()));
+                    allocation.subnets().forEach(subnet -> given.add(subnet.subnet()));
                 }
             });
         }

@@ -98,6 +98,8 @@ class ManagerDigestTest {
 
         update(web, replicated("web", 1, pinned), false, "");
 
-        assertThat(cluster.running(web)).singleElement().matches(own -> own.id().equals(task) == stays);
+        assertThat(cluster.running(web))
+                .singleElement()
+                .matches(running -> running.id().equals(task) == stays);
     }
 }

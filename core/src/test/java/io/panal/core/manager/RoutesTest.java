@@ -225,7 +225,10 @@ class RoutesTest {
     void aRouteFollowsTheMiddlewareAndTheAuthServiceThatOthersBring() {
         set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         Supplier<String> told = () -> orders().overlays().getFirst().services().stream()
-                .map(own -> own.name() + own.proxyPorts() + own.backends().size() + own.routes())
+                .map(service -> service.name()
+                        + service.proxyPorts()
+                        + service.backends().size()
+                        + service.routes())
                 .toList()
                 .toString();
         cluster.create(FakeCluster.replicated(

@@ -66,10 +66,10 @@ class ScalingTest {
     private void load(int amount, int seconds, String... silent) {
         for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
             for (FakeNode node : cluster.nodes.values()) {
-                Map<String, Integer> own =
+                Map<String, Integer> load =
                         amount > 0 && node.id.equals(cluster.nodes.firstKey()) ? Map.of(web.value(), amount) : Map.of();
                 if (!List.of(silent).contains(node.id.value())) {
-                    cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, new LoadReport(own, own)));
+                    cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, new LoadReport(load, load)));
                 }
             }
             cluster.advance(Duration.ofMillis(1));

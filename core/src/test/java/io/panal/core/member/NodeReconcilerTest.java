@@ -104,7 +104,7 @@ class NodeReconcilerTest {
     }
 
     private static Optional<LogId> log(String text) {
-        return given(text).map(own -> own.split("/")).map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
+        return given(text).map(log -> log.split("/")).map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
     }
 
     @Test

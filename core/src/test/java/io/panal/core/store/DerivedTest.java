@@ -154,18 +154,19 @@ class DerivedTest {
     }
 
     private static void services(Id<Service> service, List<Task> all, View view) {
-        List<Task> own =
+        List<Task> ofService =
                 all.stream().filter(task -> task.serviceId().equals(service)).toList();
         same(
                 view.tasksOf(service).stream()
                         .sorted(Comparator.comparing(Task::id))
                         .toList(),
-                own);
+                ofService);
         List<Integer> slots = new ArrayList<>();
         for (int slot = 0; slot < MOST; slot++) {
             int number = slot;
-            List<Task> inSlot =
-                    own.stream().filter(task -> task.origin().slot() == number).toList();
+            List<Task> inSlot = ofService.stream()
+                    .filter(task -> task.origin().slot() == number)
+                    .toList();
             same(view.tasksIn(service, slot, ""), inSlot);
             if (inSlot.stream().anyMatch(task -> task.desiredState() != TaskState.REMOVE)) {
                 slots.add(slot);
@@ -174,8 +175,8 @@ class DerivedTest {
         }
         assertThat(view.countOf(service).taken().count()).isEqualTo(slots.size());
         assertThat(view.countOf(service).live())
-                .isEqualTo((int) own.stream().filter(Task::isLive).count());
-        assertThat(view.countOf(service).running()).isEqualTo((int) own.stream()
+                .isEqualTo((int) ofService.stream().filter(Task::isLive).count());
+        assertThat(view.countOf(service).running()).isEqualTo((int) ofService.stream()
                 .filter(task -> task.status().state() == TaskState.RUNNING)
                 .count());
     }

@@ -35,7 +35,8 @@ class SortedTest {
             assertThat(sorted.find(ORDER.of(value)).isPresent()).isEqualTo(puts);
             if (step % 500 == 0) {
                 assertThat(sorted.all()).containsExactlyElementsOf(expected);
-                assertThat(sorted.in(new Sorted.Place<>(0, within, own -> Integer.compare(own / 10, value / 10))))
+                assertThat(sorted.in(
+                                new Sorted.Place<>(0, within, element -> Integer.compare(element / 10, value / 10))))
                         .containsExactlyElementsOf(expected.subSet(value / 10 * 10, value / 10 * 10 + 10));
             }
         }
@@ -80,7 +81,7 @@ class SortedTest {
             assertThat(List.copyOf(former.all())).isEqualTo(before);
             assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
             assertThat(sorted.find(ORDER.of(from)).isPresent()).isEqualTo(expected.contains(from));
-            assertThat(sorted.in(new Sorted.Place<>(0, 2L * most, own -> own < from ? 0 : 1)))
+            assertThat(sorted.in(new Sorted.Place<>(0, 2L * most, element -> element < from ? 0 : 1)))
                     .hasSameSizeAs(expected.headSet(from));
         }
     }

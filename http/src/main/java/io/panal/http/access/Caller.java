@@ -68,7 +68,7 @@ public final class Caller {
         if (sight.isEmpty()) {
             return Optional.of(answer);
         }
-        JsonNode tree = answer instanceof JsonNode own ? own : Codec.JSON.tree(answer);
+        JsonNode tree = answer instanceof JsonNode json ? json : Codec.JSON.tree(answer);
         return sight.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
     }
 
@@ -104,7 +104,7 @@ public final class Caller {
 
     /// The user, unless it is an administrator.
     public Optional<User> limited() {
-        return user.filter(own -> !own.rights().admin());
+        return user.filter(known -> !known.rights().admin());
     }
 
     /// The state that the leader has confirmed for a user's request.
@@ -113,7 +113,7 @@ public final class Caller {
     }
 
     public Optional<Sight> sight() {
-        return limited().map(own -> new Sight(own, own.rights(), view.orElseThrow()).withFilters(labelFilters));
+        return limited().map(known -> new Sight(known, known.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
     /// The caller's name, as in [AuditLine#user].
@@ -124,8 +124,9 @@ public final class Caller {
             name = Printable.line(
                     relayed.or(() -> exchange.account().map(id -> "unix:" + account(id)))
                             .or(() -> exchange.certificate()
-                                    .map(own -> "tls:"
-                                            + own.getSubjectX500Principal()
+                                    .map(certificate -> "tls:"
+                                            + certificate
+                                                    .getSubjectX500Principal()
                                                     .getName()
                                                     .replaceFirst("^CN=", "")))
                             .orElse("unknown"),
@@ -199,7 +200,7 @@ public final class Caller {
         String result = isDenied || status == 401 || status == 403 || status == 429
                 ? "denied"
                 : status >= 400 ? "failed" : status > 0 ? "ok" : "unknown";
-        String key = user.map(own -> own.key().fingerprint())
+        String key = user.map(known -> known.key().fingerprint())
                 .or(() -> exchange.certificate().map(Certificates::fingerprint))
                 .map(whole -> whole.substring(0, 12))
                 .orElse("");

@@ -135,7 +135,7 @@ public final class Gate {
                 .map(Certificates::fingerprint)
                 .orElseThrow(() -> new HttpRefusal(
                         401, "this port needs a user's key: an administrator makes one with `panal user add`"));
-        caller.identified(view.flatMap(own -> own.userWithKey(key)), view);
+        caller.identified(view.flatMap(current -> current.userWithKey(key)), view);
         Optional<String> why = caller.user()
                 .map(user -> user.refusal(Instant.now()))
                 .orElseGet(() -> Optional.of(
@@ -274,7 +274,7 @@ public final class Gate {
         Optional<View> view = state.copy();
         for (Caller caller : open) {
             User admitted = caller.user().orElseThrow();
-            boolean isValid = view.flatMap(own -> own.users().find(admitted.id()))
+            boolean isValid = view.flatMap(current -> current.users().find(admitted.id()))
                     .filter(now -> now.meta().version().index()
                                     <= admitted.meta().version().index()
                             && now.refusal(Instant.now()).isEmpty())

@@ -19,7 +19,7 @@ public final class RegistryClient implements AutoCloseable {
     private final RegistryTransport transport;
     private final String agent;
     private volatile List<String> mirrors;
-    private volatile OwnRegistry own = (_, _) -> Optional.empty();
+    private volatile OwnRegistry swarmRegistry = (_, _) -> Optional.empty();
 
     /// Uses this process's proxies and authorities.
     ///
@@ -46,13 +46,14 @@ public final class RegistryClient implements AutoCloseable {
 
     /// Introduces this program's own registry.
     public void use(OwnRegistry registry) {
-        own = registry;
+        swarmRegistry = registry;
     }
 
     /// The credentials for a push: a permit if it goes to this program's own registry, otherwise the user's.
     public RegistryCredentials credentials(String host, OwnRegistry.Push push, RegistryCredentials users)
             throws IOException {
-        return own.permit(host, push)
+        return swarmRegistry
+                .permit(host, push)
                 .<RegistryCredentials>map(RegistryCredentials.RegistryToken::new)
                 .orElse(users);
     }
@@ -130,7 +131,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private RegistrySession session(String host, RegistryCredentials credentials, List<String> scopes)
             throws IOException {
-        own.check(host);
+        swarmRegistry.check(host);
         RegistryEndpoint endpoint = transport.endpoint(host);
         return new RegistrySession(
                 transport, endpoint, new ScopeLogin(transport, endpoint, credentials, scopes), agent);

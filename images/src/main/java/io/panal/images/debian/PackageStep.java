@@ -71,7 +71,7 @@ sealed interface PackageStep {
             case Link(String at, String to) -> link(root.resolve(at), to);
             case Remove(String glob) -> RootDirectory.remove(root, glob);
             case Directory(String at, String mode) -> directory(root.resolve(at), mode);
-            case Owner(String at, int id) -> own(root.resolve(at), id);
+            case Owner(String at, int id) -> setOwner(root.resolve(at), id);
             case Text(String at, String content) -> {
                 Files.createDirectories(root.resolve(at).resolveSibling("."));
                 Files.writeString(root.resolve(at), content);
@@ -107,7 +107,7 @@ sealed interface PackageStep {
         }
     }
 
-    private static void own(Path at, int id) throws IOException {
+    private static void setOwner(Path at, int id) throws IOException {
         if (Integer.valueOf(0).equals(Files.getAttribute(at, "unix:uid"))) {
             Files.setAttribute(at, "unix:uid", id);
             Files.setAttribute(at, "unix:gid", id);

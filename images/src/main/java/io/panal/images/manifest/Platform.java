@@ -51,8 +51,8 @@ public record Platform(String os, String architecture, String variant) {
 
     /// The first of the candidates that fit best: those with the newest variant that is not newer than this one.
     public <T> Optional<T> best(List<T> candidates, Function<T, Optional<Platform>> platform) {
-        Comparator<String> newest = Comparator.<String, Boolean>comparing(own -> own.compareTo(variant) <= 0)
-                .thenComparing(own -> own.compareTo(variant) <= 0 ? own : "");
+        Comparator<String> newest = Comparator.<String, Boolean>comparing(offered -> offered.compareTo(variant) <= 0)
+                .thenComparing(offered -> offered.compareTo(variant) <= 0 ? offered : "");
         return candidates.stream()
                 .filter(each -> platform.apply(each).filter(this::runs).isPresent())
                 .max(Comparator.comparing(each -> platform.apply(each).orElseThrow().variant, newest));

@@ -31,9 +31,9 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
 
     /// The directory has the name that images have: with the port only if they have one.
     static Path directory(Path root, URI registry) {
-        Path own = root.resolve(registry.getHost() + (registry.getPort() < 0 ? "" : ":" + registry.getPort()));
-        boolean isHub = own.endsWith(Reference.DEFAULT_HOST) && !Files.exists(own);
-        return isHub ? root.resolve(Reference.DEFAULT_DOMAIN) : own;
+        Path directory = root.resolve(registry.getHost() + (registry.getPort() < 0 ? "" : ":" + registry.getPort()));
+        boolean isHub = directory.endsWith(Reference.DEFAULT_HOST) && !Files.exists(directory);
+        return isHub ? root.resolve(Reference.DEFAULT_DOMAIN) : directory;
     }
 
     static RegistryCertificates in(Path directory) throws IOException {

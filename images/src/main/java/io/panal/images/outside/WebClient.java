@@ -61,7 +61,7 @@ public final class WebClient implements AutoCloseable {
     /// @param directory empty if it has no files, so that the number of routes does not grow with the registries
     private record Route(Optional<ProxyServer> proxy, Optional<Path> directory, boolean isChecked) {}
 
-    private record Client(List<CertificateFile> system, RegistryCertificates own, HttpClient http) {}
+    private record Client(List<CertificateFile> system, RegistryCertificates ofRegistry, HttpClient http) {}
 
     /// @param connecting timeout for a connection and its handshake
     public WebClient(Outside outside, Duration connecting) {
@@ -184,16 +184,18 @@ public final class WebClient implements AutoCloseable {
 
     private HttpClient client(Optional<ProxyServer> proxy, Trust trust) throws IOException {
         Optional<Path> directory = trust.registry().map(this::directory);
-        RegistryCertificates own =
+        RegistryCertificates ofRegistry =
                 directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.in(directory.get());
         List<CertificateFile> system = trust.isChecked() ? outside.authorities().files() : List.of();
         var route = new Route(
-                proxy, own.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
+                proxy, ofRegistry.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
         synchronized (clients) {
             Client known = clients.get(route);
-            if (known == null || !known.system().equals(system) || !known.own().equals(own)) {
+            if (known == null
+                    || !known.system().equals(system)
+                    || !known.ofRegistry().equals(ofRegistry)) {
                 // The former client finishes its requests, and ends when the garbage collector finds it.
-                known = new Client(system, own, build(route, context(route, system, own)));
+                known = new Client(system, ofRegistry, build(route, context(route, system, ofRegistry)));
                 clients.put(route, known);
             }
             return known.http();
@@ -213,19 +215,19 @@ public final class WebClient implements AutoCloseable {
                 TlsContexts.of(Optional.empty(), new ServerTrust(List.copyOf(roots))));
     }
 
-    private static SSLContext context(Route route, List<CertificateFile> system, RegistryCertificates own)
+    private static SSLContext context(Route route, List<CertificateFile> system, RegistryCertificates ofRegistry)
             throws IOException {
         if (!route.isChecked()) {
-            return TlsContexts.of(own.keys(), TlsContexts.trustingAnyone());
+            return TlsContexts.of(ofRegistry.keys(), TlsContexts.trustingAnyone());
         }
         Set<X509Certificate> roots = new LinkedHashSet<>();
         for (CertificateFile file : system) {
             roots.addAll(file.authorities());
         }
-        for (CertificateFile file : own.authorities()) {
+        for (CertificateFile file : ofRegistry.authorities()) {
             roots.addAll(file.authorities());
         }
-        return TlsContexts.of(own.keys(), new ServerTrust(List.copyOf(roots)));
+        return TlsContexts.of(ofRegistry.keys(), new ServerTrust(List.copyOf(roots)));
     }
 
     private HttpClient build(Route route, SSLContext context) throws IOException {

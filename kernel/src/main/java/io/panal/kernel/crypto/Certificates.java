@@ -97,7 +97,8 @@ public final class Certificates {
             generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
             KeyPair keys = generator.generateKeyPair();
             var subject = new X500Principal("CN=" + name.replaceAll("[^\\w .-]", "_"));
-            Optional<X509Certificate> above = issuer.map(own -> own.chain().getFirst());
+            Optional<X509Certificate> above =
+                    issuer.map(signer -> signer.chain().getFirst());
             var identifiers = new JcaX509ExtensionUtils();
             var builder = new JcaX509v3CertificateBuilder(
                             above.map(X509Certificate::getSubjectX500Principal).orElse(subject),

@@ -14,7 +14,7 @@ import javax.net.ssl.X509TrustManager;
 /// One side's settings for TLS 1.3 with a certificate at both ends, for connections that carry many megabytes.
 ///
 /// The host's OpenSSL 3 runs the connection, or else the JDK. In both cases `trust` judges the peer's certificates.
-public record MutualTls(Side side, CertifiedKey own, X509TrustManager trust) {
+public record MutualTls(Side side, CertifiedKey identity, X509TrustManager trust) {
     /// The key exchange that the JDK names to a trust manager in TLS 1.3.
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
@@ -45,7 +45,7 @@ public record MutualTls(Side side, CertifiedKey own, X509TrustManager trust) {
     private Connection openWithOpenSsl(Socket plain) throws IOException {
         var socket = new OpenSslSocket(plain, new SslState());
         try {
-            return new Connection(socket, verify(socket.handshake(side, own)));
+            return new Connection(socket, verify(socket.handshake(side, identity)));
         } catch (IOException | RuntimeException failed) {
             socket.close();
             throw failed;
@@ -65,7 +65,7 @@ public record MutualTls(Side side, CertifiedKey own, X509TrustManager trust) {
     }
 
     Connection openWithJdk(Socket plain) throws IOException {
-        var socket = (SSLSocket) TlsContexts.of(Optional.of(TlsContexts.keys(List.of(own))), trust)
+        var socket = (SSLSocket) TlsContexts.of(Optional.of(TlsContexts.keys(List.of(identity))), trust)
                 .getSocketFactory()
                 .createSocket(plain, plain.getInetAddress().getHostAddress(), plain.getPort(), true);
         socket.setUseClientMode(side == Side.CLIENT);

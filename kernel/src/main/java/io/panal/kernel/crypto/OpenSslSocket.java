@@ -38,13 +38,13 @@ final class OpenSslSocket extends Socket {
     }
 
     /// @return the peer's certificates, which nobody has judged yet
-    List<X509Certificate> handshake(Side side, CertifiedKey own) throws IOException {
+    List<X509Certificate> handshake(Side side, CertifiedKey identity) throws IOException {
         try {
             if (side == Side.SERVER) {
                 // A client that says nothing must not cost the work of loading a key.
                 receiveHandshake();
             }
-            state.start(side, own);
+            state.start(side, identity);
             while (!state.continueHandshake()) {
                 output.send();
                 receiveHandshake();

@@ -68,17 +68,17 @@ final class SslState {
         return address;
     }
 
-    synchronized void start(Side side, CertifiedKey own) throws IOException, CertificateException {
+    synchronized void start(Side side, CertifiedKey identity) throws IOException, CertificateException {
         requireOpen();
-        for (int i = 0; i < own.chain().size(); i++) {
-            long certificate = decode("d2i_X509", own.chain().get(i).getEncoded());
+        for (int i = 0; i < identity.chain().size(); i++) {
+            long certificate = decode("d2i_X509", identity.chain().get(i).getEncoded());
             long result = i == 0
                     ? call("SSL_use_certificate", ssl, certificate)
                     : call("SSL_ctrl", ssl, ADD_CHAIN_CERT, 1, certificate);
             call("X509_free", certificate);
             require((int) result == 1);
         }
-        long key = decode("d2i_AutoPrivateKey", own.key().getEncoded());
+        long key = decode("d2i_AutoPrivateKey", identity.key().getEncoded());
         long result = call("SSL_use_PrivateKey", ssl, key);
         call("EVP_PKEY_free", key);
         require((int) result == 1);

@@ -93,9 +93,9 @@ public final class Budget {
         /// Changes the amount, which may displace this connection too. Does nothing after the release.
         public void resize(long wanted) {
             synchronized (Budget.this) {
-                Source own = sources.get(source);
-                if (own != null && own.shares.contains(this)) {
-                    own.sum += wanted - amount;
+                Source account = sources.get(source);
+                if (account != null && account.shares.contains(this)) {
+                    account.sum += wanted - amount;
                     sum += wanted - amount;
                     amount = wanted;
                     keepFree(0);
@@ -106,13 +106,13 @@ public final class Budget {
         /// @return false if the connection was displaced or released before
         public boolean release() {
             synchronized (Budget.this) {
-                Source own = sources.get(source);
-                if (own == null || !own.shares.remove(this)) {
+                Source account = sources.get(source);
+                if (account == null || !account.shares.remove(this)) {
                     return false;
                 }
-                own.sum -= amount;
+                account.sum -= amount;
                 sum -= amount;
-                if (own.shares.isEmpty()) {
+                if (account.shares.isEmpty()) {
                     sources.remove(source);
                 }
                 return true;

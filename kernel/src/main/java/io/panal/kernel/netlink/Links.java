@@ -355,7 +355,9 @@ public final class Links {
         // A kernel without IPv6 assigns none.
         return header(message, 0, 0, 0)
                 .text(NAME, name)
-                .nested(PER_FAMILY, families -> families.nested(AF_INET6, own -> own.number8(ADDRESS_MODE, NO_ADDRESS)))
+                .nested(
+                        PER_FAMILY,
+                        families -> families.nested(AF_INET6, ipv6 -> ipv6.number8(ADDRESS_MODE, NO_ADDRESS)))
                 .accepting(KernelException.EAFNOSUPPORT);
     }
 

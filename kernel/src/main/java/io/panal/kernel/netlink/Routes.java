@@ -149,15 +149,15 @@ public final class Routes {
 
     /// Adds the route to an interface's own subnet, with the properties that the kernel gives it when it adds the
     /// address.
-    public static NetlinkMessage connectedRoute(int link, InetAddress own, InetAddress network, int prefix) {
+    public static NetlinkMessage connectedRoute(int link, InetAddress source, InetAddress network, int prefix) {
         NetlinkMessage message = new NetlinkMessage(
                 "add route to " + network.getHostAddress() + "/" + prefix, NEW_ROUTE, Links.CREATE | Links.REPLACE);
-        message.fixed8(family(own)).fixed8(prefix).fixed8(0).fixed8(0);
+        message.fixed8(family(source)).fixed8(prefix).fixed8(0).fixed8(0);
         message.fixed8(TABLE_MAIN).fixed8(PROTOCOL_KERNEL).fixed8(SCOPE_LINK).fixed8(TYPE_UNICAST);
         return message.fixed32(0)
                 .bytes(ROUTE_DESTINATION, network.getAddress())
                 .number32(ROUTE_LINK, link)
-                .bytes(ROUTE_SOURCE, own.getAddress());
+                .bytes(ROUTE_SOURCE, source.getAddress());
     }
 
     /// Makes all addresses of a subnet local addresses of this namespace.

@@ -57,12 +57,12 @@ public final class TcpSockets implements Closeable {
 
     /// Aborts a connection that may wait for its peer: reads and writes on the socket then fail at once.
     ///
-    /// @param own the socket's local address and port
+    /// @param local the socket's local address and port
     /// @return false if there is no such connection, or if it does not wait
     /// @throws KernelException with [KernelException#EOPNOTSUPP] if the kernel was built without this function
-    public boolean abort(InetSocketAddress own, InetSocketAddress peer) throws IOException {
+    public boolean abort(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage question =
-                request("find TCP socket", FIND, own, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
+                request("find TCP socket", FIND, local, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
         List<NetlinkReply> found = netlink.ask(question);
         if (found.isEmpty() || !WAITING.contains((int) found.getFirst().body().get(1))) {
             // The kernel also returns a listening socket with the same port.
@@ -70,7 +70,8 @@ public final class TcpSockets implements Closeable {
         }
         byte[] cookie = new byte[8];
         found.getFirst().body().get(COOKIE_OFFSET, cookie);
-        netlink.send(request("abort TCP connection", DESTROY, own, peer, cookie).accepting(KernelException.ENOENT));
+        netlink.send(
+                request("abort TCP connection", DESTROY, local, peer, cookie).accepting(KernelException.ENOENT));
         return true;
     }
 
@@ -87,11 +88,11 @@ public final class TcpSockets implements Closeable {
                     .fixed(new byte[SOCKET_BYTES])
                     .accepting(KernelException.ENOENT);
             for (NetlinkReply reply : netlink.dump(question)) {
-                ByteBuffer own = reply.body().duplicate().order(ByteOrder.BIG_ENDIAN);
+                ByteBuffer body = reply.body().duplicate().order(ByteOrder.BIG_ENDIAN);
                 byte[] address = new byte[family == AF_INET ? 4 : ADDRESS_BYTES];
-                own.get(ADDRESS_OFFSET, address);
+                body.get(ADDRESS_OFFSET, address);
                 if (!InetAddress.getByAddress(address).isLoopbackAddress()) {
-                    ports.add(Short.toUnsignedInt(own.getShort(PORT_OFFSET)));
+                    ports.add(Short.toUnsignedInt(body.getShort(PORT_OFFSET)));
                 }
             }
         }
@@ -160,9 +161,9 @@ public final class TcpSockets implements Closeable {
     /// It asks for one socket, because a list takes a millisecond on a host with much memory, even if it is short.
     ///
     /// @return empty if there is no such established connection
-    public Optional<Duration> sinceLastSegment(InetSocketAddress own, InetSocketAddress peer) throws IOException {
+    public Optional<Duration> sinceLastSegment(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage question =
-                request("read TCP socket", FIND, own, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
+                request("read TCP socket", FIND, local, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
         return netlink.ask(question).stream()
                 .filter(reply -> reply.body().get(1) == ESTABLISHED)
                 .flatMap(reply -> reply.attributes(FIXED_BYTES).bytes(INFO).stream())
@@ -177,8 +178,8 @@ public final class TcpSockets implements Closeable {
     }
 
     private static NetlinkMessage request(
-            String what, int type, InetSocketAddress own, InetSocketAddress peer, byte[] cookie) {
-        boolean isIpv4 = own.getAddress().getAddress().length == 4;
+            String what, int type, InetSocketAddress local, InetSocketAddress peer, byte[] cookie) {
+        boolean isIpv4 = local.getAddress().getAddress().length == 4;
         NetlinkMessage message = new NetlinkMessage(what, type, 0);
         message.fixed8(isIpv4 ? AF_INET : AF_INET6)
                 .fixed8(TCP)
@@ -186,8 +187,8 @@ public final class TcpSockets implements Closeable {
                 .fixed8(0)
                 .fixed32(ANY);
         ByteBuffer ends = ByteBuffer.allocate(4 + 2 * ADDRESS_BYTES).order(ByteOrder.BIG_ENDIAN);
-        ends.putShort((short) own.getPort()).putShort((short) peer.getPort());
-        ends.put(Arrays.copyOf(own.getAddress().getAddress(), ADDRESS_BYTES));
+        ends.putShort((short) local.getPort()).putShort((short) peer.getPort());
+        ends.put(Arrays.copyOf(local.getAddress().getAddress(), ADDRESS_BYTES));
         ends.put(Arrays.copyOf(peer.getAddress().getAddress(), ADDRESS_BYTES));
         return message.fixed(ends.array()).fixed32(0).fixed(cookie);
     }

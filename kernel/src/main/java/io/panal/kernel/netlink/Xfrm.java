@@ -69,10 +69,10 @@ public final class Xfrm {
         message.fixed16(Routes.AF_INET).fixed8(TUNNEL).fixed8(0).fixed8(EXTENDED_SEQUENCE_NUMBERS);
         zero(message, 7);
         byte[] cipher = new byte[64 + 4 + 4 + key.length];
-        own(cipher).put("rfc4106(gcm(aes))".getBytes(StandardCharsets.US_ASCII));
-        own(cipher).putInt(64, key.length * 8).putInt(68, TAG_BITS).put(72, key);
+        nativeOrder(cipher).put("rfc4106(gcm(aes))".getBytes(StandardCharsets.US_ASCII));
+        nativeOrder(cipher).putInt(64, key.length * 8).putInt(68, TAG_BITS).put(72, key);
         byte[] window = new byte[6 * 4 + WINDOW / 8];
-        own(window).putInt(0, WINDOW / 32).putInt(20, WINDOW);
+        nativeOrder(window).putInt(0, WINDOW / 32).putInt(20, WINDOW);
         return message.bytes(AEAD, cipher).bytes(REPLAY_WINDOW, window).number32(INTERFACE_ID, interfaceId);
     }
 
@@ -120,7 +120,7 @@ public final class Xfrm {
 
     private static byte[] template(byte[] from, byte[] to, int spi) {
         byte[] template = new byte[64];
-        own(template)
+        nativeOrder(template)
                 .put(0, to)
                 .put(16, new byte[] {(byte) (spi >> 24), (byte) (spi >> 16), (byte) (spi >> 8), (byte) spi})
                 .put(20, (byte) ESP)
@@ -223,7 +223,7 @@ public final class Xfrm {
         }
     }
 
-    private static ByteBuffer own(byte[] bytes) {
+    private static ByteBuffer nativeOrder(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }
 }

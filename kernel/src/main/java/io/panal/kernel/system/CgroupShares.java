@@ -83,8 +83,8 @@ public final class CgroupShares {
         var whole = new Use(
                 Long.parseLong(load.substring(load.indexOf('/') + 1, load.lastIndexOf(' '))),
                 Math.min(limit(proc + "/sys/kernel/pid_max"), limit(proc + "/sys/kernel/threads-max")));
-        Use own = new File(file("", "pids.max")).exists() ? processes("") : whole;
-        return own.left() < whole.left() ? own : whole;
+        Use ofGroup = new File(file("", "pids.max")).exists() ? processes("") : whole;
+        return ofGroup.left() < whole.left() ? ofGroup : whole;
     }
 
     /// How many of its processes the kernel has killed because memory ran out, its own or that around it.

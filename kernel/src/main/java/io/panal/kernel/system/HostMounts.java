@@ -59,15 +59,15 @@ public final class HostMounts {
     /// @param options the options of mount(8); the file system gets those that it defines itself
     public static void mount(String type, String source, Path target, List<String> options) throws IOException {
         long bits = 0;
-        List<String> own = new ArrayList<>();
+        List<String> ofFileSystem = new ArrayList<>();
         for (String option : options) {
             if (BITS.containsKey(option)) {
                 bits |= BITS.getOrDefault(option, 0L);
             } else if (!DEFAULTS.contains(option) && !option.isEmpty()) {
-                own.add(option);
+                ofFileSystem.add(option);
             }
         }
-        SystemCalls.mount(source, target, type, bits, String.join(",", own));
+        SystemCalls.mount(source, target, type, bits, String.join(",", ofFileSystem));
         if ((bits & BIND) != 0 && (bits & ~(BIND | RECURSIVE)) != 0) {
             // A bind mount ignores other flags until it is remounted.
             SystemCalls.mount("none", target, "none", (bits | REMOUNT) & ~RECURSIVE, "");

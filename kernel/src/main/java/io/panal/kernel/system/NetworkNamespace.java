@@ -13,7 +13,7 @@ import java.util.Optional;
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {
-    private static final Path OWN = Path.of("/proc/self/ns/net");
+    private static final Path SELF = Path.of("/proc/self/ns/net");
     private static final Path THREAD = Path.of("/proc/thread-self/ns/net");
 
     /// Work to do inside a namespace.
@@ -23,8 +23,8 @@ public record NetworkNamespace(Path path) {
     }
 
     /// The network namespace of this process.
-    public static NetworkNamespace own() {
-        return new NetworkNamespace(OWN);
+    public static NetworkNamespace ofProcess() {
+        return new NetworkNamespace(SELF);
     }
 
     /// Reserves this process's network namespace for a purpose, until the descriptor is closed.
@@ -70,7 +70,7 @@ public record NetworkNamespace(Path path) {
 
     /// Does work inside the namespace.
     public <T> T enter(Work<T> work) throws IOException {
-        if (path.equals(OWN)) {
+        if (path.equals(SELF)) {
             return work.run();
         }
         return SingleUseThread.run(() -> {

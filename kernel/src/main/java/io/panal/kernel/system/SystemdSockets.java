@@ -32,9 +32,9 @@ public final class SystemdSockets {
     /// @param environment the environment of this process, as of [System#getenv]
     public static List<InheritedSocket> of(Map<String, String> environment) throws IOException {
         List<InheritedSocket> sockets = new ArrayList<>();
-        String own = Long.toString(ProcessHandle.current().pid());
+        String pid = Long.toString(ProcessHandle.current().pid());
         String count = environment.getOrDefault("LISTEN_FDS", "");
-        if (own.equals(environment.get("LISTEN_PID")) && count.matches("[0-9]{1,4}")) {
+        if (pid.equals(environment.get("LISTEN_PID")) && count.matches("[0-9]{1,4}")) {
             for (int i = 0; i < Integer.parseInt(count); i++) {
                 sockets.add(inherited(FIRST + i));
             }

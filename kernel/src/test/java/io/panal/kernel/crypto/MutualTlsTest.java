@@ -150,13 +150,13 @@ class MutualTlsTest {
         assertThatThrownBy(client.getInputStream()::read).hasMessage("Socket closed");
     }
 
-    private Future<Connection> accept(CertifiedKey own, boolean isJdk) {
-        var tls = new MutualTls(Side.SERVER, own, TlsContexts.trusting(clientKey.chain()));
+    private Future<Connection> accept(CertifiedKey identity, boolean isJdk) {
+        var tls = new MutualTls(Side.SERVER, identity, TlsContexts.trusting(clientKey.chain()));
         return start(() -> isJdk ? tls.openWithJdk(serverEnd) : tls.open(serverEnd));
     }
 
-    private Future<Connection> connect(CertifiedKey own, boolean isJdk) {
-        var tls = new MutualTls(Side.CLIENT, own, TlsContexts.trusting(authority.chain()));
+    private Future<Connection> connect(CertifiedKey identity, boolean isJdk) {
+        var tls = new MutualTls(Side.CLIENT, identity, TlsContexts.trusting(authority.chain()));
         return start(() -> isJdk ? tls.openWithJdk(clientEnd) : tls.open(clientEnd));
     }
 

@@ -17,7 +17,7 @@ class IcmpEchoTest {
         // 2001:db8::/32 is reserved for documentation (RFC 3849), so no host has this address.
         InetAddress unreachable = InetAddress.ofLiteral("2001:db8::9");
         Set<InetAddress> replied = new HashSet<>();
-        try (IcmpEcho echoes = IcmpEcho.open(NetworkNamespace.own())) {
+        try (IcmpEcho echoes = IcmpEcho.open(NetworkNamespace.ofProcess())) {
             echoes.request(unreachable);
             while (replied.size() < 2) {
                 assertThat(echoes.request(ipv4)).isTrue();

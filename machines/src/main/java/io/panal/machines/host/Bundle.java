@@ -68,7 +68,7 @@ final class Bundle {
     }
 
     private Map<String, Object> configuration() throws IOException {
-        var capabilities = OwnCapabilities.own().stream()
+        var capabilities = OwnCapabilities.ofProcess().stream()
                 .filter(name -> !WITHHELD.contains(name))
                 .toList();
         return object(

@@ -225,7 +225,7 @@ public final class LocalHost {
     public static void rehearse() throws IOException {
         HostCommand.script("rehearsal", List.of("/bin/sh", "-e"), ":\n");
         MachineMounts.current().toBind(List.of(Path.of("/")), Path.of("/"));
-        OwnCapabilities.own();
+        OwnCapabilities.ofProcess();
         CgroupPaths.holds("/rehearsal", ProcessHandle.current().pid());
     }
 

@@ -54,7 +54,7 @@ final class OwnCapabilities {
 
     private OwnCapabilities() {}
 
-    static List<String> own() throws IOException {
+    static List<String> ofProcess() throws IOException {
         for (var line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith("CapEff:")) {
                 return named(Long.parseUnsignedLong(

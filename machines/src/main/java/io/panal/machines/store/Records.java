@@ -61,16 +61,16 @@ public final class Records {
 
     private static Map<String, Object> authentication(Machine machine, MachineStorage storage) {
         var shared = storage.certificates();
-        var own = storage.folder(machine.name()).path();
+        var folder = storage.folder(machine.name()).path();
         return object(
                 "CertDir", shared.toString(),
                 "CaCertPath", shared.resolve("ca.pem").toString(),
                 "CaPrivateKeyPath", shared.resolve("ca-key.pem").toString(),
-                "ServerCertPath", own.resolve("server.pem").toString(),
-                "ServerKeyPath", own.resolve("server-key.pem").toString(),
+                "ServerCertPath", folder.resolve("server.pem").toString(),
+                "ServerKeyPath", folder.resolve("server-key.pem").toString(),
                 "ClientKeyPath", shared.resolve("key.pem").toString(),
                 "ServerCertSANs", machine.plan().alternativeNames(),
-                "StorePath", own.toString(),
+                "StorePath", folder.toString(),
                 "ClientCertPath", shared.resolve("cert.pem").toString());
     }
 

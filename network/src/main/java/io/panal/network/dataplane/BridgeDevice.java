@@ -93,7 +93,7 @@ final class BridgeDevice {
                 Links.alias(name.device(), name.mark()));
         int index = Links.required(host, name.device()).index();
         List<NetlinkMessage> messages = new ArrayList<>();
-        addresses.forEach(own -> messages.add(Routes.addAddress(index, own.address(), own.prefix())));
+        addresses.forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
         messages.add(Links.up(index));
         host.send(messages);
         settings.write(wanted);

@@ -73,7 +73,8 @@ final class BridgeRules {
                         all(in, one(Expression.load(Expression.Meta.PROTOCOL, FIRST), isIcmp, Expression.accept())));
                 for (HostPortKey port : networks.routed().open()) {
                     InetAddress address = InetAddress.ofLiteral(port.address());
-                    if (bridge.gateways().stream().anyMatch(own -> own.isIpv6() == ipv6 && own.contains(address))) {
+                    if (bridge.gateways().stream()
+                            .anyMatch(gateway -> gateway.isIpv6() == ipv6 && gateway.contains(address))) {
                         table.rule("forwarded", all(in, to(address), to(port), one(Expression.accept())));
                     }
                 }
@@ -91,8 +92,8 @@ final class BridgeRules {
         BridgeNetwork.Gateway gateway = traffic.gateway(ipv6);
         if (traffic.masquerade() && !traffic.internal() && gateway.mode() != BridgeNetwork.Mode.ROUTED) {
             Expression[] translation = gateway.source()
-                    .map(own ->
-                            one(Expression.load(own.getAddress(), FIRST), Expression.newSource(family(ipv6), FIRST)))
+                    .map(address -> one(
+                            Expression.load(address.getAddress(), FIRST), Expression.newSource(family(ipv6), FIRST)))
                     .orElseGet(() -> one(Expression.masquerade()));
             table.rule("leaving", all(isIn(ipv6), leaving(bridge), translation));
         }

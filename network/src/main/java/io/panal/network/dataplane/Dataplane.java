@@ -91,10 +91,10 @@ public final class Dataplane implements Closeable {
         }
 
         /// For the namespace of this process.
-        public static Place own(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
+        public static Place ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
             return new Place(
                     runDirectory,
-                    NetworkNamespace.own(),
+                    NetworkNamespace.ofProcess(),
                     resolvConf,
                     pools,
                     Path.of(FirewallPermission.FILE),
@@ -223,7 +223,7 @@ public final class Dataplane implements Closeable {
             try {
                 TaskPlan plan = new TaskPlanFile(file).read();
                 tasks.add(plan, TaskNamespace.adopt(place.namespaces().resolve(id)), true);
-                plan.gatewayAddress().ifPresent(own -> devices.gateway().adopt(own.address()));
+                plan.gatewayAddress().ifPresent(address -> devices.gateway().adopt(address.address()));
                 devices.ports().adopt(plan);
             } catch (IOException | RuntimeException unusable) {
                 // A damaged file may contain an address or a number that no parser accepts.

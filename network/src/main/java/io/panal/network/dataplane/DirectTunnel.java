@@ -27,10 +27,10 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
 
     /// Configuration of both interfaces. Their aliases contain it, so that a difference is noticed.
     ///
-    /// @param own this node's address, as other nodes know it
-    record Wanted(int vni, InetAddress own, int port, int mtu) {
+    /// @param local this node's address, as other nodes know it
+    record Wanted(int vni, InetAddress local, int port, int mtu) {
         String mark() {
-            return "panal direct %d %s %d".formatted(vni, own.getHostAddress(), port);
+            return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
     }
 
@@ -45,7 +45,7 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
             createIpsecInterface(wanted, host);
             try (OpenDescriptor here = namespace.open()) {
                 inside.send(Links.vxlan(
-                        new Links.Vxlan(PORT, wanted.vni(), wanted.own(), wanted.port(), wanted.mtu(), here)));
+                        new Links.Vxlan(PORT, wanted.vni(), wanted.local(), wanted.port(), wanted.mtu(), here)));
             }
             inside.send(Links.alias(Links.required(inside, PORT).index(), wanted.mark()));
         }
@@ -68,8 +68,8 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
         inside.send(
                 Links.mtu(index, wanted.mtu() + INNER_BYTES),
                 Links.up(index),
-                Routes.addAddress(index, wanted.own(), 32),
-                Routes.connectedRoute(index, wanted.own(), ANYWHERE, 0),
+                Routes.addAddress(index, wanted.local(), 32),
+                Routes.connectedRoute(index, wanted.local(), ANYWHERE, 0),
                 Links.alias(index, wanted.mark()));
     }
 }

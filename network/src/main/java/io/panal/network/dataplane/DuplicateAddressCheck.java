@@ -29,16 +29,16 @@ final class DuplicateAddressCheck implements Closeable {
     }
 
     /// Sets the node's address.
-    void watch(InetAddress own) {
-        address = Optional.of(own);
+    void watch(InetAddress local) {
+        address = Optional.of(local);
     }
 
     /// Begins a round. Every fifth round sends an ARP probe.
     void begin() {
         round = (round + 1) % ROUNDS;
-        if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address own) {
+        if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address local) {
             try {
-                probes = ArpProbes.send(host, own);
+                probes = ArpProbes.send(host, local);
             } catch (IOException down) {
                 // The interface may be up in a later round.
                 LOG.log(Level.DEBUG, () -> "could not probe the own address reason=" + down);

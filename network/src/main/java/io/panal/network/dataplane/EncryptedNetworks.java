@@ -46,7 +46,7 @@ final class EncryptedNetworks implements Closeable {
     }
 
     boolean isActive(String network) {
-        return link.filter(own -> own.isActive(network)).isPresent();
+        return link.filter(open -> open.isActive(network)).isPresent();
     }
 
     /// Starts a network on a new TAP interface.
@@ -94,7 +94,7 @@ final class EncryptedNetworks implements Closeable {
 
     /// The nodes for which the kernels on both sides encrypt a network's frames.
     Set<InetAddress> directPeers(String network) {
-        return link.map(own -> own.directPeers(network)).orElse(Set.of());
+        return link.map(open -> open.directPeers(network)).orElse(Set.of());
     }
 
     /// The node's address, as other nodes know it.

@@ -139,22 +139,23 @@ final class Firewalls {
     private void match(FilterChain base, FilterChain.Name name, boolean isWanted, Deviations findings)
             throws IOException {
         List<FilterChain.Rule> rules = base.rules(name.chain());
-        List<FilterChain.Rule> own = rules.stream().filter(Firewalls::isOwn).toList();
+        List<FilterChain.Rule> panalRules =
+                rules.stream().filter(Firewalls::isOwn).toList();
         List<FilterChain.Rule> others =
                 rules.stream().filter(rule -> !isOwn(rule)).toList();
         Optional<Integer> place = isWanted ? Optional.of(base.beginOfDefault(others)) : Optional.empty();
-        boolean isRight =
-                own.size() <= 1 && own.stream().findFirst().map(rules::indexOf).equals(place);
-        String found = own.isEmpty() ? "missing" : "at another place";
+        boolean isRight = panalRules.size() <= 1
+                && panalRules.stream().findFirst().map(rules::indexOf).equals(place);
+        String found = panalRules.isEmpty() ? "missing" : "at another place";
         if (!findings.mendsUnless(isRight, "node", "Panal's rule in " + name.shown(), found, "before the default")) {
             return;
         }
         if (name.isLegacy()) {
-            putLegacy(name, own, place);
+            putLegacy(name, panalRules, place);
             return;
         }
         Nftables change = new Nftables(name.family(), name.table());
-        own.forEach(rule -> change.removeRule(name.chain(), rule.handle()));
+        panalRules.forEach(rule -> change.removeRule(name.chain(), rule.handle()));
         place.ifPresent(at -> {
             Optional<Long> next = others.stream().skip(at).findFirst().map(FilterChain.Rule::handle);
             Expression[] accept = Expression.all(FirewallTable.isMarked(), Expression.one(Expression.accept()));
@@ -180,13 +181,13 @@ final class Firewalls {
         }
     }
 
-    private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> own, Optional<Integer> place)
+    private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> panalRules, Optional<Integer> place)
             throws IOException {
         String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
         List<String> rule =
                 List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
         // By its text, because a number means another rule if a program has inserted one meanwhile.
-        for (int i = 0; i < own.size(); i++) {
+        for (int i = 0; i < panalRules.size(); i++) {
             String _ = legacy(name.family(), joined(List.of("-D", name.chain()), rule));
         }
         if (place.isPresent()) {

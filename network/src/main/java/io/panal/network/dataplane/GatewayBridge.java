@@ -50,14 +50,14 @@ final class GatewayBridge {
     void match(List<Cidr> avoid, Deviations findings) throws IOException {
         adopt();
         Optional<Cidr> known = address.or(() -> chosen);
-        Cidr own = known.isPresent() ? known.get() : freeSubnet(avoid);
-        device.match(List.of(own), 0, findings);
-        address = Optional.of(own);
+        Cidr gateway = known.isPresent() ? known.get() : freeSubnet(avoid);
+        device.match(List.of(gateway), 0, findings);
+        address = Optional.of(gateway);
     }
 
     /// Creates the bridge with an address that a user has chosen. [#remove] then keeps it.
-    void choose(Cidr own) throws IOException {
-        chosen = Optional.of(own);
+    void choose(Cidr gateway) throws IOException {
+        chosen = Optional.of(gateway);
         match(List.of(), Deviations.ordered());
     }
 
@@ -72,11 +72,11 @@ final class GatewayBridge {
     }
 
     /// The bridge's own address with its subnet's prefix.
-    Cidr own() {
+    Cidr gatewayAddress() {
         return address.orElseThrow(() -> new IllegalStateException("the gateway bridge does not exist yet"));
     }
 
-    /// As [#own], but empty if the bridge does not exist.
+    /// As [#gatewayAddress], but empty if the bridge does not exist.
     Optional<Cidr> subnet() {
         return address;
     }
@@ -87,24 +87,25 @@ final class GatewayBridge {
 
     /// Allocates a free address. Released addresses are used again as late as possible.
     Cidr allocate() throws IOException {
-        Cidr own = own();
-        int size = 1 << (32 - own.prefix());
-        int network = ByteBuffer.wrap(own.address().getAddress()).getInt() & -size;
+        Cidr gateway = gatewayAddress();
+        int size = 1 << (32 - gateway.prefix());
+        int network = ByteBuffer.wrap(gateway.address().getAddress()).getInt() & -size;
         for (int tried = 0; tried < size; tried++) {
             last = last + 1 >= size - 1 ? 2 : last + 1;
             InetAddress candidate = InetAddress.getByAddress(
                     ByteBuffer.allocate(4).putInt(network + last).array());
-            if (!candidate.equals(own.address()) && used.add(candidate)) {
-                return new Cidr(candidate, own.prefix());
+            if (!candidate.equals(gateway.address()) && used.add(candidate)) {
+                return new Cidr(candidate, gateway.prefix());
             }
         }
-        throw new IOException("subnet %s of %s has no free address".formatted(own.network(), HostTable.GATEWAY));
+        throw new IOException("subnet %s of %s has no free address".formatted(gateway.network(), HostTable.GATEWAY));
     }
 
     /// Reserves the address of a task that an earlier daemon has attached.
     void adopt(InetAddress taken) {
         used.add(taken);
-        int hostBits = address.map(own -> (1 << (32 - own.prefix())) - 1).orElse(0);
+        int hostBits =
+                address.map(address -> (1 << (32 - address.prefix())) - 1).orElse(0);
         last = Math.max(last, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
     }
 

@@ -21,8 +21,8 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
     /// @return empty if there is no route
     public static Optional<HostAddress> behind(String advertised, boolean isFixed) throws IOException {
         boolean isOwn = deviceOf(advertised).isPresent();
-        String own = isOwn ? advertised : sourceFor(advertised).orElse(advertised);
-        return deviceOf(own).map(device -> new HostAddress(own, device, isFixed && isOwn, false));
+        String local = isOwn ? advertised : sourceFor(advertised).orElse(advertised);
+        return deviceOf(local).map(device -> new HostAddress(local, device, isFixed && isOwn, false));
     }
 
     /// This address if the host still has it, else its successor; empty if there is none.
@@ -38,17 +38,17 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         Optional<NetworkInterface> first = Optional.ofNullable(NetworkInterface.getByName(device));
         Optional<HostAddress> onDevice = first.stream()
                 .flatMap(NetworkInterface::inetAddresses)
-                .filter(own -> !own.isLinkLocalAddress() && !own.isLoopbackAddress())
+                .filter(ip -> !ip.isLinkLocalAddress() && !ip.isLoopbackAddress())
                 .map(Cidr::shown)
                 .filter(this::isOfFamily)
                 .findFirst()
-                .map(own -> new HostAddress(own, device, false, false));
+                .map(local -> new HostAddress(local, device, false, false));
         if (onDevice.isPresent() || isThere) {
             return Optional.of(onDevice.orElse(this));
         }
         return sourceFor(peer)
-                .filter(own -> first.isEmpty() && isOfFamily(own))
-                .map(own -> new HostAddress(own, device, false, true));
+                .filter(local -> first.isEmpty() && isOfFamily(local))
+                .map(local -> new HostAddress(local, device, false, true));
     }
 
     private boolean isOfFamily(String other) {
@@ -65,7 +65,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(target), ANY_PORT));
             return Optional.of(socket.getLocalAddress())
-                    .filter(own -> !own.isAnyLocalAddress())
+                    .filter(ip -> !ip.isAnyLocalAddress())
                     .map(Cidr::shown);
         } catch (IOException | IllegalArgumentException noRoute) {
             return Optional.empty();

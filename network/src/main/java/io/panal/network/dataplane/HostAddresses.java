@@ -18,7 +18,7 @@ public final class HostAddresses {
 
     private static final int MOST_ADDRESSES = 256;
 
-    private static final Set<String> OWN = Set.of("lo", HostTable.INGRESS);
+    private static final Set<String> OWN_LINKS = Set.of("lo", HostTable.INGRESS);
 
     private HostAddresses() {}
 
@@ -26,15 +26,15 @@ public final class HostAddresses {
     /// new networks.
     public static List<String> ofOthers() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
-            Set<Integer> own = Links.list(here).stream()
-                    .filter(link -> OWN.contains(link.name()))
+            Set<Integer> ownLinks = Links.list(here).stream()
+                    .filter(link -> OWN_LINKS.contains(link.name()))
                     .map(Links.Link::index)
                     .collect(Collectors.toSet());
             Stream<Cidr> addresses = Routes.addresses(here).stream()
-                    .filter(held -> !own.contains(held.link()))
+                    .filter(held -> !ownLinks.contains(held.link()))
                     .map(held -> new Cidr(held.address(), held.prefix()).network());
             Stream<Cidr> routes = Routes.destinations(here).stream()
-                    .filter(route -> route.prefix() > 0 && !own.contains(route.link()))
+                    .filter(route -> route.prefix() > 0 && !ownLinks.contains(route.link()))
                     .flatMap(route -> route.network().map(to -> new Cidr(to, route.prefix())).stream());
             return Stream.concat(addresses, routes)
                     .filter(subnet -> !subnet.isIpv6())
@@ -48,7 +48,7 @@ public final class HostAddresses {
 
     /// The addresses of this host's interfaces, without those that mean something else on other hosts: link-local
     /// ones, and those of Panal's interfaces and Docker's bridges.
-    public static List<String> own() throws IOException {
+    public static List<String> local() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             Set<Integer> inner = Links.list(here).stream()
                     .filter(link -> link.name().startsWith("panal")

@@ -89,9 +89,9 @@ public final class HostNetworks {
     }
 
     /// Creates the gateway bridge with an address that a user has chosen. It then exists even without a swarm.
-    public void chooseGateway(Cidr own) throws IOException {
+    public void chooseGateway(Cidr gateway) throws IOException {
         try (var _ = dataplane.lock()) {
-            devices.gateway().choose(own);
+            devices.gateway().choose(gateway);
         }
     }
 

@@ -106,7 +106,7 @@ final class HostTable {
 
         List<Cidr> subnets() {
             return Stream.concat(
-                            gateway.stream().flatMap(own -> Stream.of(own, Ipv6Aliases.of(own))),
+                            gateway.stream().flatMap(address -> Stream.of(address, Ipv6Aliases.of(address))),
                             bridges.stream().flatMap(bridge -> bridge.gateways().stream()))
                     .toList();
         }

@@ -46,8 +46,9 @@ final class IngressPorts {
         rules.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_REDIRECTS);
         rules.rule("arriving", all(Expression.incoming(false, endpoint.device()), one(Expression.accept())));
         Expression[] isOpen = all(PortScope.ALL.portKey(), one(Expression.contained("open", FIRST)));
-        Optional<Cidr> named =
-                plan.namedAddresses().stream().filter(own -> !own.isIpv6()).findFirst();
+        Optional<Cidr> named = plan.namedAddresses().stream()
+                .filter(address -> !address.isIpv6())
+                .findFirst();
         if (endpoint.isForRoutes() && named.isPresent()) {
             // Some programs listen only on the address of their host name.
             Expression[] redirect = one(
@@ -80,9 +81,9 @@ final class IngressPorts {
     }
 
     private boolean isBackend(OverlayNetwork ingress) {
-        String own = Cidr.shown(endpoint.address().address());
+        String taskAddress = Cidr.shown(endpoint.address().address());
         return ingress.services().stream()
                 .flatMap(service -> service.backends().stream())
-                .anyMatch(backend -> backend.ip().equals(own));
+                .anyMatch(backend -> backend.ip().equals(taskAddress));
     }
 }

@@ -50,16 +50,16 @@ final class Ipv6AliasRoutes {
         forwarding.match(findings);
         OverlayNetwork mesh = ingress.get();
         if (mesh.hostAddress().isPresent()) {
-            Cidr own = Cidr.of(mesh.hostAddress().get());
+            Cidr hostAddress = Cidr.of(mesh.hostAddress().get());
             Set<InetAddress> endpoints = new HashSet<>();
             mesh.peers().forEach(peer -> endpoints.add(InetAddress.ofLiteral(peer.ip())));
             plans.stream()
                     .flatMap(plan -> plan.endpointOn(mesh.id()).stream())
                     .forEach(endpoint -> endpoints.add(endpoint.address().address()));
-            endpoints.remove(own.address());
-            match(HostTable.INGRESS, own, endpoints, findings);
+            endpoints.remove(hostAddress.address());
+            match(HostTable.INGRESS, hostAddress, endpoints, findings);
             if (findings.isMending()) {
-                addRoutes(own, mesh.otherSubnets());
+                addRoutes(hostAddress, mesh.otherSubnets());
             }
         }
         if (gateway.isPresent()) {
@@ -67,13 +67,13 @@ final class Ipv6AliasRoutes {
             plans.stream()
                     .filter(plan -> !plan.task().hostPorts().isEmpty())
                     .flatMap(plan -> plan.gatewayAddress().stream())
-                    .forEach(own -> endpoints.add(own.address()));
+                    .forEach(address -> endpoints.add(address.address()));
             match(HostTable.GATEWAY, gateway.get(), endpoints, findings);
         }
     }
 
     /// The kernel adds only the route to the subnet of the host's own alias.
-    private void addRoutes(Cidr own, List<Cidr> subnets) throws IOException {
+    private void addRoutes(Cidr hostAddress, List<Cidr> subnets) throws IOException {
         Optional<Links.Link> link = subnets.isEmpty() ? Optional.empty() : Links.find(host, HostTable.INGRESS);
         if (link.isEmpty() || routed.equals(Map.of(link.get().index(), subnets))) {
             return;
@@ -81,7 +81,7 @@ final class Ipv6AliasRoutes {
         for (Cidr subnet : subnets) {
             Cidr aliases = Ipv6Aliases.of(subnet);
             host.send(Routes.connectedRoute(
-                    link.get().index(), Ipv6Aliases.of(own.address()), aliases.address(), aliases.prefix()));
+                    link.get().index(), Ipv6Aliases.of(hostAddress.address()), aliases.address(), aliases.prefix()));
         }
         routed = Map.of(link.get().index(), subnets);
     }
@@ -97,11 +97,12 @@ final class Ipv6AliasRoutes {
     }
 
     /// Tasks do not answer neighbour discovery for their aliases, so the host gets permanent neighbour entries.
-    private void match(String device, Cidr own, Set<InetAddress> endpoints, Deviations findings) throws IOException {
+    private void match(String device, Cidr hostAddress, Set<InetAddress> endpoints, Deviations findings)
+            throws IOException {
         Optional<Links.Link> link = Links.find(host, device);
         if (link.isPresent()) {
             settings.match(settings(device), false, findings);
-            HostDevice withAlias = new HostDevice("node", device, List.of(Ipv6Aliases.of(own)));
+            HostDevice withAlias = new HostDevice("node", device, List.of(Ipv6Aliases.of(hostAddress)));
             withAlias.match(host, HostDevice.Existing.of(host), findings);
             Set<InetAddress> aliases = new HashSet<>();
             endpoints.forEach(address -> aliases.add(Ipv6Aliases.of(address)));

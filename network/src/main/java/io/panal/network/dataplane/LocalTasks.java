@@ -126,14 +126,14 @@ final class LocalTasks implements Closeable {
     }
 
     private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {
-        Map<TaskNetwork.OwnName, List<InetAddress>> own = new LinkedHashMap<>();
-        for (TaskNetwork.OwnName name : plan.task().names().own()) {
+        Map<TaskNetwork.OwnName, List<InetAddress>> ownNames = new LinkedHashMap<>();
+        for (TaskNetwork.OwnName name : plan.task().names().ownNames()) {
             plan.endpointOn(name.networkId())
-                    .ifPresent(endpoint -> own.put(
+                    .ifPresent(endpoint -> ownNames.put(
                             name,
                             endpoint.addresses().stream().map(Cidr::address).toList()));
         }
-        return own;
+        return ownNames;
     }
 
     /// Replaces the plan of a task that is ready.
@@ -197,8 +197,8 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    void matchNames(Optional<NetworkState> state, List<HostNetwork> own) {
-        names = names.next(state.map(NetworkState::overlays).orElse(List.of()), own, plans());
+    void matchNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
+        names = names.next(state.map(NetworkState::overlays).orElse(List.of()), hostNetworks, plans());
         earlier = state.isPresent() ? EarlierNames.NONE : earlier;
         resolver.setNames(names.with(earlier));
     }
@@ -289,7 +289,7 @@ final class LocalTasks implements Closeable {
         }
         OverlayNetwork ingress = state.ingress().get();
         Set<InetAddress> entries = new HashSet<>();
-        ingress.hostAddress().ifPresent(own -> entries.add(Cidr.of(own).address()));
+        ingress.hostAddress().ifPresent(cidr -> entries.add(Cidr.of(cidr).address()));
         ingress.peers().forEach(peer -> entries.add(InetAddress.ofLiteral(peer.ip())));
         for (Task task : tasks.values()) {
             if (task.plan().task().isInMesh(Optional.of(ingress.id()))) {
@@ -377,9 +377,9 @@ final class LocalTasks implements Closeable {
                 .filter(endpoint -> endpoint.networkId().equals(overlay.id()))
                 .map(Endpoint::address)
                 .collect(Collectors.toCollection(HashSet::new));
-        overlay.hostAddress().map(own -> Cidr.of(own).address()).ifPresent(own -> {
-            known.add(own);
-            known.add(Ipv6Aliases.of(own));
+        overlay.hostAddress().map(cidr -> Cidr.of(cidr).address()).ifPresent(address -> {
+            known.add(address);
+            known.add(Ipv6Aliases.of(address));
         });
         return address -> !known.contains(address) && subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }
@@ -395,11 +395,12 @@ final class LocalTasks implements Closeable {
         for (TaskPlan plan : plans()) {
             for (TaskEndpoint endpoint : plan.endpoints()) {
                 endpoint.addresses()
-                        .forEach(own -> endpoints.put(
-                                new Endpoint(endpoint.networkId(), own.address()),
+                        .forEach(address -> endpoints.put(
+                                new Endpoint(endpoint.networkId(), address.address()),
                                 endpoint.local().isPresent()));
             }
-            plan.gatewayAddress().ifPresent(own -> endpoints.put(new Endpoint(HostTable.GATEWAY, own.address()), true));
+            plan.gatewayAddress()
+                    .ifPresent(address -> endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), true));
         }
         state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::areIn).ifPresent(ingress -> {
             for (Endpoint endpoint : List.copyOf(endpoints.keySet())) {

@@ -79,8 +79,8 @@ final class NodePorts implements Closeable {
                                     .formatted(port.publishedPort(), port.protocol())));
         }
         for (TaskPlan plan : tasks) {
-            targets(plan, ipv6).forEach((key, own) -> {
-                if (wanted.put(key, own) != null) {
+            targets(plan, ipv6).forEach((key, ofPort) -> {
+                if (wanted.put(key, ofPort) != null) {
                     // The managers do not know the ports of
                     // standalone containers.
                     found.add(
@@ -119,7 +119,7 @@ final class NodePorts implements Closeable {
 
     private static List<Cidr> subnets(OverlayNetwork ingress) {
         return Stream.concat(
-                        ingress.hostAddress().map(own -> Cidr.of(own).network()).stream(),
+                        ingress.hostAddress().map(cidr -> Cidr.of(cidr).network()).stream(),
                         ingress.otherSubnets().stream())
                 .toList();
     }

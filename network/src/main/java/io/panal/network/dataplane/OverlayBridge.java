@@ -32,7 +32,7 @@ import java.util.Set;
 final class OverlayBridge implements Closeable {
     private static final String BRIDGE = "br0";
     private static final String TUNNEL = "vx0";
-    private static final Set<String> OWN = Set.of(BRIDGE, TUNNEL, DirectTunnel.PORT, DirectTunnel.IPSEC);
+    private static final Set<String> BUILT_IN = Set.of(BRIDGE, TUNNEL, DirectTunnel.PORT, DirectTunnel.IPSEC);
     private static final String MISSING = "missing";
     private static final int LOOPBACK = 1;
 
@@ -411,7 +411,7 @@ final class OverlayBridge implements Closeable {
     List<Links.Link> ports() throws IOException {
         return Links.list(inside).stream()
                 .filter(link -> link.index() != LOOPBACK)
-                .filter(link -> !OWN.contains(link.name()))
+                .filter(link -> !BUILT_IN.contains(link.name()))
                 .toList();
     }
 

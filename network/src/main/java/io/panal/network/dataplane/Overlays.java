@@ -109,14 +109,14 @@ final class Overlays implements Closeable {
 
     private OverlayBridge.Underlay underlay(NetworkState wanted) throws IOException {
         InetAddress address = InetAddress.ofLiteral(wanted.nodeAddress());
-        Routes.LinkAddress own = sourceAddress(address)
+        Routes.LinkAddress source = sourceAddress(address)
                 .orElseThrow(() -> new IOException(
                         ("no interface of this node has the address %s: use an address that" + " `ip address` shows")
                                 .formatted(wanted.nodeAddress())));
-        int mtu = Links.find(route, own.link()).map(Links.Link::mtu).orElse(ETHERNET_MTU);
+        int mtu = Links.find(route, source.link()).map(Links.Link::mtu).orElse(ETHERNET_MTU);
         // The MTU of the loopback device is larger than that of any network card.
         return new OverlayBridge.Underlay(
-                own.address(), wanted.dataPathPort(), Math.min(mtu, LARGEST_MTU), route, encrypted);
+                source.address(), wanted.dataPathPort(), Math.min(mtu, LARGEST_MTU), route, encrypted);
     }
 
     /// Whether an overlay's MTU is large enough for IPv6; true while the node's address is missing.
@@ -133,11 +133,11 @@ final class Overlays implements Closeable {
     private Optional<Routes.LinkAddress> sourceAddress(InetAddress address) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(route);
         return all.stream()
-                .filter(own -> own.address().equals(address))
+                .filter(held -> held.address().equals(address))
                 .findFirst()
                 .or(() -> source(address)
                         .flatMap(from -> all.stream()
-                                .filter(own -> own.address().equals(from))
+                                .filter(held -> held.address().equals(from))
                                 .findFirst()));
     }
 
@@ -173,11 +173,11 @@ final class Overlays implements Closeable {
             bridges.put(overlay.id(), bridge);
         }
         Set<InetAddress> local = new HashSet<>();
-        overlay.hostAddress().ifPresent(own -> local.add(Cidr.of(own).address()));
+        overlay.hostAddress().ifPresent(cidr -> local.add(Cidr.of(cidr).address()));
         tasks.plans().stream()
                 .flatMap(plan -> plan.endpointOn(overlay.id()).stream())
                 .flatMap(endpoint -> endpoint.addresses().stream())
-                .forEach(own -> local.add(own.address()));
+                .forEach(address -> local.add(address.address()));
         bridge.match(overlay, underlay, local, findings);
         if (overlay.ingress() && overlay.hostAddress().isPresent()) {
             matchIngress(bridge, Cidr.of(overlay.hostAddress().get()), overlay.otherSubnets(), findings);
@@ -190,12 +190,12 @@ final class Overlays implements Closeable {
         List<VethPair> pairs = new ArrayList<>();
         if (overlay.ingress()) {
             overlay.hostAddress()
-                    .ifPresent(own -> pairs.add(new VethPair(
+                    .ifPresent(cidr -> pairs.add(new VethPair(
                             "node",
                             INGRESS_PORT,
                             Links.NamespaceLink.of(
-                                    HostTable.INGRESS, Cidr.of(own).address()),
-                            Cidr.of(own).address(),
+                                    HostTable.INGRESS, Cidr.of(cidr).address()),
+                            Cidr.of(cidr).address(),
                             place.host())));
         }
         for (TaskPlan plan : ready) {
@@ -221,9 +221,9 @@ final class Overlays implements Closeable {
     }
 
     /// Connects the host itself to the ingress network.
-    private void matchIngress(OverlayBridge bridge, Cidr own, List<Cidr> others, Deviations findings)
+    private void matchIngress(OverlayBridge bridge, Cidr hostAddress, List<Cidr> others, Deviations findings)
             throws IOException {
-        String mark = "panal ingress " + own;
+        String mark = "panal ingress " + hostAddress;
         Optional<Links.Link> existing = Links.find(route, HostTable.INGRESS);
         boolean right = existing.filter(link -> link.alias().equals(mark) && link.mtu() == bridge.mtu())
                 .isPresent();
@@ -232,26 +232,28 @@ final class Overlays implements Closeable {
         if (findings.mendsUnless(right, "node", what, found, described(mark, bridge.mtu()))) {
             route.send(Links.remove(HostTable.INGRESS));
             try (OpenDescriptor host = place.host().open()) {
-                bridge.connect(INGRESS_PORT, HostTable.INGRESS, own.address(), host);
+                bridge.connect(INGRESS_PORT, HostTable.INGRESS, hostAddress.address(), host);
             }
             int index = Links.required(route, HostTable.INGRESS).index();
             route.send(
-                    Links.up(index), Routes.addAddress(index, own.address(), own.prefix()), Links.alias(index, mark));
+                    Links.up(index),
+                    Routes.addAddress(index, hostAddress.address(), hostAddress.prefix()),
+                    Links.alias(index, mark));
             settings.write(SETTINGS);
         }
-        new HostDevice("node", HostTable.INGRESS, List.of(own), others)
+        new HostDevice("node", HostTable.INGRESS, List.of(hostAddress), others)
                 .match(route, HostDevice.Existing.of(route), findings);
         settings.match(SETTINGS, false, findings);
         if (findings.isMending()) {
             try {
-                ReturnRoutes.match(route, own);
+                ReturnRoutes.match(route, hostAddress);
             } catch (KernelException refused) {
                 // Only clients with an address in the ingress network's
                 // subnet need these routes.
                 LOG.log(
                         Level.WARNING,
                         () -> "could not add routes for replies to clients in %s reason=%s"
-                                .formatted(own.network(), refused));
+                                .formatted(hostAddress.network(), refused));
             }
         }
     }

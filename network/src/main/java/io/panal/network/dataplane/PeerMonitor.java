@@ -49,8 +49,8 @@ final class PeerMonitor implements Closeable {
     }
 
     /// Sets the hosts to monitor, and this node's own address.
-    void monitor(Set<InetAddress> hosts, InetAddress own) {
-        ownAddress.watch(own);
+    void monitor(Set<InetAddress> hosts, InetAddress local) {
+        ownAddress.watch(local);
         monitor(hosts);
     }
     /// Sets the hosts to monitor.

@@ -20,9 +20,9 @@ final class ReturnRoutes {
 
     /// Adds or updates the route. Safe to repeat.
     static void match(Netlink route, Cidr ingress) throws IOException {
-        int own = Links.required(route, HostTable.INGRESS).index();
+        int ingressLink = Links.required(route, HostTable.INGRESS).index();
         Optional<Routes.GatewayRoute> outside = Routes.gatewayRoutes(route).stream()
-                .filter(each -> each.to().link() != own && leadsTo(each.to(), ingress))
+                .filter(each -> each.to().link() != ingressLink && leadsTo(each.to(), ingress))
                 .max(Comparator.comparingInt(each -> each.to().prefix()));
         if (outside.isPresent()) {
             route.send(

@@ -51,11 +51,11 @@ final class SandboxFiles {
                         .noneMatch(endpoint ->
                                 endpoint.isOnParent() && endpoint.device().equals(hop.device())))
                 .map(hop -> Cidr.shown(hop.gateway()));
-        Stream<String> own = plan.namedAddresses().stream()
+        Stream<String> ownLines = plan.namedAddresses().stream()
                 .filter(address -> !address.address().isLinkLocalAddress())
                 .map(address ->
                         Cidr.shown(address.address()) + "\t" + names(plan.task().hostname()));
-        return Stream.concat(HostGateway.at(host, plan.task().names().extraHosts()).stream(), own)
+        return Stream.concat(HostGateway.at(host, plan.task().names().extraHosts()).stream(), ownLines)
                 .toList();
     }
 
@@ -72,16 +72,16 @@ final class SandboxFiles {
             endpoints.add(endpoint(endpoint, hop));
         }
         plan.gatewayAddress()
-                .ifPresent(
-                        own -> endpoints.add(endpoint(Sandbox.GATEWAY_NETWORK, plan.gatewayDevice(), own, outbound)));
+                .ifPresent(address ->
+                        endpoints.add(endpoint(Sandbox.GATEWAY_NETWORK, plan.gatewayDevice(), address, outbound)));
         return endpoints;
     }
 
     private static Sandbox.Endpoint endpoint(TaskEndpoint endpoint, String hop) {
         Optional<Sandbox.Ipv6> ipv6 = endpoint.addresses().stream()
-                .filter(own -> own.isIpv6() && !own.address().isLinkLocalAddress())
+                .filter(address -> address.isIpv6() && !address.address().isLinkLocalAddress())
                 .findFirst()
-                .map(own -> new Sandbox.Ipv6(own.toString(), gateway(endpoint, true)));
+                .map(address -> new Sandbox.Ipv6(address.toString(), gateway(endpoint, true)));
         return new Sandbox.Endpoint(
                 endpoint.networkId(),
                 endpoint.device(),

@@ -164,8 +164,8 @@ final class SenderRules {
         if (isAdmin) {
             return List.of(Member.of("admins", Expression.interfaceName(plan.port(endpoint))));
         }
-        InetAddress own = endpoint.address().address();
-        byte[] bytes = own.getAddress();
+        InetAddress sender = endpoint.address().address();
+        byte[] bytes = sender.getAddress();
         // The kernel derives it from the MAC (RFC 4291, appendix A).
         InetAddress linkLocal = InetAddress.ofLiteral(
                 "fe80::42:%02xff:fe%02x:%02x%02x".formatted(bytes[0], bytes[1], bytes[2], bytes[3]));
@@ -174,18 +174,18 @@ final class SenderRules {
                 .flatMap(each -> each.addresses().stream())
                 .map(Cidr::address);
         return Stream.concat(addresses, Stream.of(linkLocal))
-                .map(address -> member(plan.port(endpoint), own, address))
+                .map(address -> member(plan.port(endpoint), sender, address))
                 .toList();
     }
 
     static List<Member> onIngress(TaskPlan plan, TaskEndpoint endpoint) {
         String port = plan.port(endpoint);
-        InetAddress own = endpoint.address().address();
+        InetAddress sender = endpoint.address().address();
         return List.of(
-                member(port, own, own),
+                member(port, sender, sender),
                 endpoint.isForRoutes()
                         ? Member.of("routed", Expression.interfaceName(port))
-                        : member(port, own, Ipv6Aliases.of(own)));
+                        : member(port, sender, Ipv6Aliases.of(sender)));
     }
 
     /// A container without an overlay is left out, because it may start again before there are orders.
@@ -196,16 +196,16 @@ final class SenderRules {
             return List.of();
         }
         String port = plan.gatewayPort();
-        InetAddress own = plan.gatewayAddress().get().address();
+        InetAddress sender = plan.gatewayAddress().get().address();
         return List.of(
-                member(port, own, own),
-                member(port, own, Ipv6Aliases.of(own)),
+                member(port, sender, sender),
+                member(port, sender, Ipv6Aliases.of(sender)),
                 Member.of("tasks", Expression.interfaceName(port)));
     }
 
-    /// @param own determines the MAC
-    private static Member member(String port, InetAddress own, InetAddress address) {
+    /// @param sender determines the MAC
+    private static Member member(String port, InetAddress sender, InetAddress address) {
         String set = address instanceof Inet4Address ? "own4" : "own6";
-        return Member.of(set, Expression.interfaceName(port), Links.macOf(own), address.getAddress());
+        return Member.of(set, Expression.interfaceName(port), Links.macOf(sender), address.getAddress());
     }
 }

@@ -41,12 +41,14 @@ final class TakenSubnets {
     /// The IPv4 subnets in which this host has an interface of Panal, by interface.
     static Map<String, Cidr> ours(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
         Map<String, Cidr> subnets = new TreeMap<>();
-        gateway.ifPresent(own -> subnets.put(HostTable.GATEWAY, own));
+        gateway.ifPresent(address -> subnets.put(HostTable.GATEWAY, address));
         state.flatMap(NetworkState::ingress)
                 .flatMap(OverlayNetwork::hostAddress)
-                .ifPresent(own -> subnets.put(HostTable.INGRESS, Cidr.of(own)));
+                .ifPresent(cidr -> subnets.put(HostTable.INGRESS, Cidr.of(cidr)));
         for (BridgeNetwork bridge : bridges) {
-            bridge.gateways().stream().filter(own -> !own.isIpv6()).forEach(own -> subnets.put(bridge.device(), own));
+            bridge.gateways().stream()
+                    .filter(address -> !address.isIpv6())
+                    .forEach(address -> subnets.put(bridge.device(), address));
         }
         return subnets;
     }
@@ -57,9 +59,9 @@ final class TakenSubnets {
     static List<String> problems(Netlink route, Map<String, Cidr> ours) throws IOException {
         List<Taker> takers = takers(route, ours.keySet());
         return ours.entrySet().stream()
-                .flatMap(own -> takers.stream()
-                        .filter(taker -> taker.takesFrom(own.getValue()))
-                        .map(taker -> taker.sentence(own.getKey(), own.getValue())))
+                .flatMap(subnet -> takers.stream()
+                        .filter(taker -> taker.takesFrom(subnet.getValue()))
+                        .map(taker -> taker.sentence(subnet.getKey(), subnet.getValue())))
                 .toList();
     }
 
@@ -78,19 +80,19 @@ final class TakenSubnets {
                 continue;
             }
             Links.Link link = found.get();
-            List<Cidr> own = addresses.stream()
+            List<Cidr> ofLink = addresses.stream()
                     .filter(held -> held.link() == link.index())
                     .map(held -> new Cidr(held.address(), held.prefix()))
                     .toList();
-            own.forEach(address -> takers.add(new Taker("address", address, link.name())));
+            ofLink.forEach(address -> takers.add(new Taker("address", address, link.name())));
             routes.stream()
                     .filter(destination -> destination.link() == link.index())
                     .flatMap(destination ->
                             destination.network().stream().map(network -> new Cidr(network, destination.prefix())))
                     // The kernel adds a route together with
                     // each address.
-                    .filter(network ->
-                            own.stream().noneMatch(address -> address.network().equals(network)))
+                    .filter(network -> ofLink.stream()
+                            .noneMatch(address -> address.network().equals(network)))
                     .forEach(network -> takers.add(new Taker("route", network, link.name())));
         }
         return takers;

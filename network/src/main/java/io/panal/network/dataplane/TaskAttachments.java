@@ -110,9 +110,9 @@ final class TaskAttachments {
     }
 
     void matchNames() {
-        List<HostNetwork> own = new ArrayList<>(devices.bridges().wanted());
-        own.addAll(devices.parents().wanted());
-        tasks.matchNames(state, own);
+        List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().wanted());
+        hostNetworks.addAll(devices.parents().wanted());
+        tasks.matchNames(state, hostNetworks);
     }
 
     /// A failure is reported and tried again by the next check.
@@ -364,10 +364,11 @@ final class TaskAttachments {
     /// The default routes of a task; empty if it has no access to the outside.
     Optional<TaskNamespace.OutboundRoutes> outboundRoutes(TaskPlan plan) {
         if (plan.gatewayAddress().isPresent()) {
-            TaskPlan.NextHop hop = new TaskPlan.NextHop(devices.gateway().own().address(), plan.gatewayDevice());
+            TaskPlan.NextHop hop =
+                    new TaskPlan.NextHop(devices.gateway().gatewayAddress().address(), plan.gatewayDevice());
             Optional<TaskNamespace.Ipv6Alias> alias =
                     hasAliases && !plan.task().hostPorts().isEmpty()
-                            ? plan.gatewayAddress().map(own -> alias(own, hop))
+                            ? plan.gatewayAddress().map(address -> alias(address, hop))
                             : Optional.empty();
             return Optional.of(new TaskNamespace.OutboundRoutes(List.of(hop), false, replyRouting, alias));
         }
@@ -377,8 +378,8 @@ final class TaskAttachments {
         }
         return state.flatMap(NetworkState::ingress)
                 .flatMap(overlay -> plan.endpointOn(overlay.id())
-                        .filter(own -> !own.isForRoutes())
-                        .flatMap(own -> throughIngress(overlay, own)));
+                        .filter(endpoint -> !endpoint.isForRoutes())
+                        .flatMap(endpoint -> throughIngress(overlay, endpoint)));
     }
 
     private Optional<TaskNamespace.OutboundRoutes> throughIngress(OverlayNetwork ingress, TaskEndpoint endpoint) {
@@ -390,9 +391,9 @@ final class TaskAttachments {
         });
     }
 
-    private static TaskNamespace.Ipv6Alias alias(Cidr own, TaskPlan.NextHop hop) {
+    private static TaskNamespace.Ipv6Alias alias(Cidr address, TaskPlan.NextHop hop) {
         return new TaskNamespace.Ipv6Alias(
-                Ipv6Aliases.of(own.address()), new TaskPlan.NextHop(Ipv6Aliases.hop(hop.gateway()), hop.device()));
+                Ipv6Aliases.of(address.address()), new TaskPlan.NextHop(Ipv6Aliases.hop(hop.gateway()), hop.device()));
     }
 
     /// Configures the IPv6 aliases of tasks that an earlier daemon has attached.
@@ -441,7 +442,7 @@ final class TaskAttachments {
     private void forget(TaskPlan plan) throws IOException {
         tasks.remove(plan.task().taskId());
         devices.filters().forget(plan.task().taskId());
-        plan.gatewayAddress().ifPresent(own -> devices.gateway().release(own.address()));
+        plan.gatewayAddress().ifPresent(address -> devices.gateway().release(address.address()));
         removeFiles(plan.task().taskId());
         if (!plan.task().hostPorts().isEmpty()) {
             matchPorts(new ArrayList<>());

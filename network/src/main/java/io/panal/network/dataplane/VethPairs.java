@@ -173,7 +173,8 @@ final class VethPairs {
                     .ifPresent(bridge -> pairs.add(new BridgePair(VethPair.of(plan, endpoint, place), bridge)));
         }
         plan.gatewayAddress()
-                .ifPresent(own -> pairs.add(new BridgePair(VethPair.ofGateway(plan, own, place), gateway.device())));
+                .ifPresent(address ->
+                        pairs.add(new BridgePair(VethPair.ofGateway(plan, address, place), gateway.device())));
         return pairs;
     }
 

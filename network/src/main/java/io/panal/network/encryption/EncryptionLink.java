@@ -135,9 +135,9 @@ public final class EncryptionLink implements Closeable {
     /// Applies new orders to a network, if it is active.
     public void update(EncryptedNetwork wanted) throws IOException {
         submit(() -> {
-            ActiveNetwork own = networks.get(wanted.id());
-            if (own != null) {
-                guarded(own, () -> own.update(wanted));
+            ActiveNetwork active = networks.get(wanted.id());
+            if (active != null) {
+                guarded(active, () -> active.update(wanted));
                 datagrams.flush();
             }
         });
@@ -172,17 +172,17 @@ public final class EncryptionLink implements Closeable {
     }
 
     /// Runs a step, and notifies of changed direct peers. A failed step stops the network.
-    private void guarded(ActiveNetwork own, Step step) {
+    private void guarded(ActiveNetwork active, Step step) {
         try {
             step.run();
-            ActiveNetwork.Direct before = directOf(own.id());
-            ActiveNetwork.Direct now = own.direct();
-            direct.put(own.id(), now);
+            ActiveNetwork.Direct before = directOf(active.id());
+            ActiveNetwork.Direct now = active.direct();
+            direct.put(active.id(), now);
             if (!now.hosts().equals(before.hosts())) {
                 onDirectPeers.run();
             }
         } catch (IOException failure) {
-            fail(own.id(), failure);
+            fail(active.id(), failure);
         }
     }
 
@@ -291,7 +291,7 @@ public final class EncryptionLink implements Closeable {
         Optional<Frames.Header> frame = Frames.Header.read(shared.buffers().packet, length);
         if (frame.isPresent()) {
             Inet4Address from = (Inet4Address) InetAddress.getByAddress(sender);
-            network(frame.get().vni()).ifPresent(own -> own.receive(frame.get(), length, from));
+            network(frame.get().vni()).ifPresent(network -> network.receive(frame.get(), length, from));
             return;
         }
         Optional<PeerHandshake> handshake = PeerHandshake.read(shared.buffers().packet, length);
@@ -302,7 +302,9 @@ public final class EncryptionLink implements Closeable {
     }
 
     private Optional<ActiveNetwork> network(int vni) {
-        return networks.values().stream().filter(own -> own.vni() == vni).findFirst();
+        return networks.values().stream()
+                .filter(network -> network.vni() == vni)
+                .findFirst();
     }
 
     /// Also closes the interfaces of all networks.

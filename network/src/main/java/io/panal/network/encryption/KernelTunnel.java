@@ -25,9 +25,9 @@ final class KernelTunnel {
     private boolean hasReceived;
     private int missing;
 
-    /// @param own source address of this host
+    /// @param local source address of this host
     /// @param peerRun run id of the peer
-    record Ends(Inet4Address own, Inet4Address peer, long peerRun) {}
+    record Ends(Inet4Address local, Inet4Address peer, long peerRun) {}
 
     /// Whether the peer's kernel decrypts the packets of this one, and has received one. A firewall may let the
     /// daemon's UDP packets through, but not IPsec.
@@ -68,13 +68,13 @@ final class KernelTunnel {
         for (int generation : keys.secrets().keySet()) {
             if (!inbound.containsKey(generation)) {
                 byte[] material = material(keys, generation, ends.peerRun(), context.runId());
-                inbound.put(generation, add(ends.peer(), ends.own(), material));
+                inbound.put(generation, add(ends.peer(), ends.local(), material));
             }
         }
         int present = keys.present();
         if (!outbound.containsKey(present)) {
             byte[] material = material(keys, present, context.runId(), ends.peerRun());
-            Xfrm.Association next = add(ends.own(), ends.peer(), material);
+            Xfrm.Association next = add(ends.local(), ends.peer(), material);
             outbound.put(present, next);
             kernel.xfrm().send(Xfrm.outboundPolicy(ends.peer(), next, interfaceId()));
         }

@@ -24,7 +24,7 @@ final class KernelTunnels {
     private static final int DISCARD_PORT = 9;
 
     private final KernelEncryption kernel;
-    private final Inet4Address own;
+    private final Inet4Address local;
     private final Peer.Context context;
     private final DatagramChannel inside;
     private final Map<InetAddress, KernelTunnel> tunnels = new HashMap<>();
@@ -38,7 +38,7 @@ final class KernelTunnels {
 
     private KernelTunnels(Ends ends, Peer.Context context, List<Xfrm.Association> leftovers) {
         this.kernel = ends.kernel();
-        this.own = ends.own();
+        this.local = ends.local();
         this.inside = ends.inside();
         this.context = context;
         this.leftovers = leftovers;
@@ -46,9 +46,9 @@ final class KernelTunnels {
 
     /// This node's side of the tunnels.
     ///
-    /// @param own source address of this host
+    /// @param local source address of this host
     /// @param inside a socket in the overlay's namespace, whose packets can only leave by IPsec
-    record Ends(KernelEncryption kernel, Inet4Address own, DatagramChannel inside) {}
+    record Ends(KernelEncryption kernel, Inet4Address local, DatagramChannel inside) {}
 
     static KernelTunnels open(Ends ends, Peer.Context context) throws IOException {
         int interfaceId = KernelEncryption.interfaceId(context.vni());
@@ -84,7 +84,7 @@ final class KernelTunnels {
         if (previous != null && previous.peerRun() == peerRun) {
             return false;
         }
-        KernelTunnel tunnel = new KernelTunnel(kernel, context, new KernelTunnel.Ends(own, peer, peerRun));
+        KernelTunnel tunnel = new KernelTunnel(kernel, context, new KernelTunnel.Ends(local, peer, peerRun));
         try {
             if (previous != null) {
                 tunnels.remove(peer);

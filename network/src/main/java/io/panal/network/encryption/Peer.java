@@ -114,16 +114,16 @@ final class Peer {
     }
 
     Frames.Encryptor encryptor(OverlayKeys keys) {
-        Optional<Encryption> right = encryption.filter(own -> own.generation() == keys.present());
-        Encryption own = right.orElseGet(() -> new Encryption(
+        Optional<Encryption> right = encryption.filter(known -> known.generation() == keys.present());
+        Encryption current = right.orElseGet(() -> new Encryption(
                 keys.present(),
                 new Frames.Encryptor(KeyDerivation.frames(
                         keys.secret(keys.present()).orElseThrow(),
                         context.network(),
                         context.runId(),
                         runId.orElseThrow()))));
-        encryption = Optional.of(own);
-        return own.encryptor();
+        encryption = Optional.of(current);
+        return current.encryptor();
     }
 
     /// The decryptor for a key's generation; empty if the key was removed, or has not arrived yet.

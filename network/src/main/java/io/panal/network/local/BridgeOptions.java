@@ -58,12 +58,12 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
             throw InvalidNetworkException.invalid("gateway mode 'isolated' can only be used for an internal network");
         }
         String text = options.getOrDefault(SOURCE + family, "");
-        Optional<InetAddress> source = address(text).filter(own -> own instanceof Inet4Address != ipv6);
+        Optional<InetAddress> source = address(text).filter(address -> address instanceof Inet4Address != ipv6);
         if (source.isEmpty() && !text.isEmpty()) {
             throw InvalidNetworkException.invalid(
                     "failed to parse %s value: %s (not an IPv%s address)".formatted(SOURCE + family, text, family));
         }
-        return new BridgeNetwork.Gateway(mode, source.filter(own -> !own.isAnyLocalAddress()));
+        return new BridgeNetwork.Gateway(mode, source.filter(address -> !address.isAnyLocalAddress()));
     }
 
     /// Whether [#gateway] reads this option.

@@ -89,11 +89,11 @@ final class GatewayNetwork {
     /// Saves the address after creating the bridge, so that a daemon does not repeat a failed attempt at each
     /// start.
     void choose(LocalNetwork.Subnet subnet) throws IOException {
-        Cidr own = new Cidr(subnet.bridge(), subnet.whole().prefix());
+        Cidr gateway = new Cidr(subnet.bridge(), subnet.whole().prefix());
         if (dataplane.isPresent()) {
-            dataplane.get().hostNetworks().chooseGateway(own);
+            dataplane.get().hostNetworks().chooseGateway(gateway);
         }
-        file.save(own.toString().getBytes(StandardCharsets.UTF_8));
+        file.save(gateway.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /// @throws InvalidNetworkException if the bridge does not exist, or is in use

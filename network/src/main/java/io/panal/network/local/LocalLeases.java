@@ -95,9 +95,9 @@ final class LocalLeases {
                 assigned.add(wanted.isEmpty() ? lowest(network, subnets, used) : chosen(subnets, wanted, used));
             }
         }
-        for (String own : requested.linkLocal()) {
-            InetAddress address = BridgeOptions.address(own)
-                    .orElseThrow(() -> InvalidNetworkException.invalid("invalid link-local IP address: " + own));
+        for (String linkLocal : requested.linkLocal()) {
+            InetAddress address = BridgeOptions.address(linkLocal)
+                    .orElseThrow(() -> InvalidNetworkException.invalid("invalid link-local IP address: " + linkLocal));
             assigned.add(new Cidr(address, address.getAddress().length == 4 ? 16 : 64));
         }
         keep(owner, network.id(), assigned);
@@ -121,7 +121,7 @@ final class LocalLeases {
     private Set<InetAddress> used(LocalNetwork network) {
         Set<InetAddress> used = new HashSet<>();
         for (Map<String, List<Cidr>> leases : byOwner.values()) {
-            leases.getOrDefault(network.id(), List.of()).forEach(own -> used.add(own.address()));
+            leases.getOrDefault(network.id(), List.of()).forEach(address -> used.add(address.address()));
         }
         for (LocalNetwork.Subnet subnet : network.subnets()) {
             used.add(subnet.bridge());
@@ -150,7 +150,7 @@ final class LocalLeases {
 
     private static Cidr chosen(List<LocalNetwork.Subnet> subnets, String asked, Set<InetAddress> used)
             throws InvalidNetworkException {
-        Cidr own = BridgeOptions.address(asked)
+        Cidr leased = BridgeOptions.address(asked)
                 .flatMap(address -> subnets.stream()
                         .map(LocalNetwork.Subnet::whole)
                         .filter(subnet -> subnet.contains(address))
@@ -158,10 +158,10 @@ final class LocalLeases {
                         .map(subnet -> new Cidr(address, subnet.prefix())))
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "Invalid address %s: It does not belong to any of this network's subnets".formatted(asked)));
-        if (used.contains(own.address()) || !isHost(own, own.address())) {
+        if (used.contains(leased.address()) || !isHost(leased, leased.address())) {
             throw InvalidNetworkException.forbidden("Address already in use");
         }
-        return own;
+        return leased;
     }
 
     /// The lowest unused address in a part of a subnet.

@@ -90,8 +90,8 @@ public record LocalNetwork(
     /// The macvlan or ipvlan network for the data plane.
     ParentNetwork parentNetwork() {
         try {
-            ParentOptions own = ParentOptions.of(kind.driver(), options, id);
-            boolean isIsolated = kind.internal() || own.parent() instanceof ParentNetwork.Parent.Isolated;
+            ParentOptions parent = ParentOptions.of(kind.driver(), options, id);
+            boolean isIsolated = kind.internal() || parent.parent() instanceof ParentNetwork.Parent.Isolated;
             // One next hop for each family: the router of the first subnet.
             List<InetAddress> hops = Stream.of(false, true)
                     .flatMap(ipv6 -> subnet(ipv6).stream())
@@ -100,10 +100,10 @@ public record LocalNetwork(
             return new ParentNetwork(
                     id,
                     name,
-                    own.parent(),
-                    own.childType(),
-                    isIsolated || own.isRoutedByHost() ? List.of() : hops,
-                    isIsolated || !own.isRoutedByHost()
+                    parent.parent(),
+                    parent.childType(),
+                    isIsolated || parent.isRoutedByHost() ? List.of() : hops,
+                    isIsolated || !parent.isRoutedByHost()
                             ? List.of()
                             : hops.stream()
                                     .map(hop -> hop instanceof Inet6Address ? EVERYWHERE6 : EVERYWHERE)
@@ -127,7 +127,7 @@ public record LocalNetwork(
 
     /// The bridge for the data plane.
     BridgeNetwork bridge() {
-        BridgeOptions own = checked();
+        BridgeOptions bridge = checked();
         return new BridgeNetwork(
                 id,
                 name,
@@ -135,9 +135,13 @@ public record LocalNetwork(
                 subnets.stream()
                         .map(subnet -> new Cidr(subnet.bridge(), subnet.whole().prefix()))
                         .toList(),
-                own.mtu(),
+                bridge.mtu(),
                 new BridgeNetwork.Traffic(
-                        kind.internal(), own.betweenContainers(), own.masquerade(), gateway(false), gateway(true)));
+                        kind.internal(),
+                        bridge.betweenContainers(),
+                        bridge.masquerade(),
+                        gateway(false),
+                        gateway(true)));
     }
 
     private BridgeNetwork.Gateway gateway(boolean ipv6) {
@@ -170,7 +174,7 @@ public record LocalNetwork(
                             .formatted(name));
         }
         return leased.stream()
-                .filter(own -> hasIpv6 || !own.isIpv6())
+                .filter(address -> hasIpv6 || !address.isIpv6())
                 .map(Cidr::toString)
                 .toList();
     }

@@ -48,9 +48,9 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<Str
 
     /// Whether an existing default network has these settings.
     boolean isAsWanted(LocalNetwork network) {
-        Map<String, String> own = new TreeMap<>(network.options());
-        own.remove(BridgeOptions.NAME);
-        return own.equals(single.options())
+        Map<String, String> merged = new TreeMap<>(network.options());
+        merged.remove(BridgeOptions.NAME);
+        return merged.equals(single.options())
                 && network.kind().equals(single.kind())
                 && network.subnets().stream()
                         .filter(LocalNetwork.Subnet::asked)

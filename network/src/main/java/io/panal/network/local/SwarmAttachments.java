@@ -330,11 +330,11 @@ public final class SwarmAttachments {
 
     /// The network's IPv4 subnets that do not contain the address.
     private static List<String> otherSubnets(String addressCidr, NetworkOrders.Overlay overlay) {
-        Cidr own = Cidr.of(addressCidr).network();
+        Cidr ofAddress = Cidr.of(addressCidr).network();
         return overlay.subnets().stream()
                 .map(Network.Subnet::subnet)
                 .map(Cidr::of)
-                .filter(subnet -> !subnet.isIpv6() && !subnet.equals(own))
+                .filter(subnet -> !subnet.isIpv6() && !subnet.equals(ofAddress))
                 .map(Cidr::toString)
                 .toList();
     }

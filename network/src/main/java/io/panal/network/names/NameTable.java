@@ -95,7 +95,8 @@ public final class NameTable {
     ///
     /// @param overlays their services have names, except in the ingress network
     /// @param local the tasks of this node
-    public NameTable next(List<OverlayNetwork> overlays, List<? extends HostNetwork> own, List<TaskPlan> local) {
+    public NameTable next(
+            List<OverlayNetwork> overlays, List<? extends HostNetwork> hostNetworks, List<TaskPlan> local) {
         NameTable next = new NameTable();
         for (OverlayNetwork overlay : overlays) {
             next.networks.add(overlay.id());
@@ -106,7 +107,7 @@ public final class NameTable {
                 next.zones.put(overlay.id(), new LazyZone(before, known -> zone(overlay, known, local)));
             }
         }
-        for (HostNetwork network : own) {
+        for (HostNetwork network : hostNetworks) {
             next.networks.add(network.id());
             next.zones.put(network.id(), new LazyZone(ServiceNames.NONE, _ -> zone(network, local)));
         }
@@ -145,10 +146,10 @@ public final class NameTable {
     }
 
     private static void add(Zone zone, List<String> aliases, TaskEndpoint endpoint) {
-        for (Cidr own : endpoint.addresses()) {
-            if (!own.address().isLinkLocalAddress()) {
-                aliases.forEach(alias -> zone.add(alias, own.address()));
-                aliases.stream().findFirst().ifPresent(first -> zone.names().put(own.address(), first));
+        for (Cidr address : endpoint.addresses()) {
+            if (!address.address().isLinkLocalAddress()) {
+                aliases.forEach(alias -> zone.add(alias, address.address()));
+                aliases.stream().findFirst().ifPresent(first -> zone.names().put(address.address(), first));
             }
         }
     }
@@ -160,7 +161,8 @@ public final class NameTable {
                     .ifPresent(endpoint -> plan.task().attachments().stream()
                             .filter(attachment -> attachment.networkId().equals(overlay.id()))
                             .flatMap(attachment -> attachment.aliases().stream())
-                            .forEach(alias -> endpoint.addresses().forEach(own -> zone.add(alias, own.address()))));
+                            .forEach(alias ->
+                                    endpoint.addresses().forEach(address -> zone.add(alias, address.address()))));
         }
         return zone;
     }

@@ -78,19 +78,19 @@ public final class Resolver implements Closeable {
     /// @param networkIds the networks' ids, in the order in which names are searched
     /// @param servers the task's own servers for other names; empty for the host's
     /// @param links names that only this task knows
-    /// @param own names that may lead this task to itself, with its addresses
+    /// @param ownNames names that may lead this task to itself, with its addresses
     /// @param outside whether the task has access to the outside. Without it, the host's servers are not
     ///     asked
     public record Client(
             Sockets sockets,
             List<String> networkIds,
             List<TaskNetwork.Link> links,
-            Map<TaskNetwork.OwnName, List<InetAddress>> own,
+            Map<TaskNetwork.OwnName, List<InetAddress>> ownNames,
             List<UpstreamServers.Server> servers,
             boolean outside) {
         /// The task's own addresses, if the name leads to them now.
         private Optional<List<InetAddress>> itself(String name, NameTable table) {
-            return own.entrySet().stream()
+            return ownNames.entrySet().stream()
                     .filter(each -> each.getKey().name().equalsIgnoreCase(name))
                     .filter(each -> each.getKey().isAlways()
                             || table.lacksReadyTask(name, each.getKey().networkId()))
@@ -344,8 +344,8 @@ public final class Resolver implements Closeable {
     }
 
     private ByteBuffer forward(Client client, DnsMessage query, boolean datagram) {
-        Semaphore own = client.sockets().queries();
-        if (!own.tryAcquire()) {
+        Semaphore permits = client.sockets().queries();
+        if (!permits.tryAcquire()) {
             return query.failure();
         }
         // The query is held as bytes and as a name.
@@ -354,7 +354,7 @@ public final class Resolver implements Closeable {
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
             return answerLate(client, query, datagram);
         } finally {
-            own.release();
+            permits.release();
             // A displaced query is still answered, with a failure.
             boolean _ = Thread.interrupted();
         }

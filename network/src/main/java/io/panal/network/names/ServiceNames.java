@@ -60,13 +60,13 @@ record ServiceNames(
         List<InetAddress> tasks = service.backends().stream()
                 .map(backend -> InetAddress.ofLiteral(backend.ip()))
                 .toList();
-        List<InetAddress> own = service.vips().isEmpty()
+        List<InetAddress> addresses = service.vips().isEmpty()
                 ? tasks
                 : service.vips().stream().map(InetAddress::ofLiteral).toList();
         List<String> names = new ArrayList<>(service.aliases());
         names.add(service.name());
         for (String name : names) {
-            add(result, name, own);
+            add(result, name, addresses);
             add(result, "tasks." + name, tasks);
         }
         for (OverlayNetwork.Backend backend : service.backends()) {

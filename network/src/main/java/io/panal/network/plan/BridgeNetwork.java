@@ -30,7 +30,7 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     /// The mode of a family. An isolated network is also isolated in a family that it lacks, because a container can
     /// give itself a link-local address.
     public Mode mode(boolean ipv6) {
-        boolean isLacking = gateways.stream().noneMatch(own -> own.isIpv6() == ipv6);
+        boolean isLacking = gateways.stream().noneMatch(address -> address.isIpv6() == ipv6);
         return isLacking && has(Mode.ISOLATED)
                 ? Mode.ISOLATED
                 : traffic.gateway(ipv6).mode();

@@ -90,7 +90,7 @@ public record OverlayNetwork(
                 .map(subnet -> Cidr.of(subnet.cidr()))
                 .filter(subnet -> !subnet.isIpv6()
                         && hostAddress
-                                .filter(own -> !subnet.contains(Cidr.of(own).address()))
+                                .filter(cidr -> !subnet.contains(Cidr.of(cidr).address()))
                                 .isPresent())
                 .toList();
     }

@@ -35,7 +35,7 @@ public record TaskEndpoint(
                 Cidr.of(attachment.addressCidr()),
                 attachment.moreAddresses().stream().map(Cidr::of).toList(),
                 attachment.onLinkSubnets().stream().map(Cidr::of).toList(),
-                network.map(own -> Local.of(own, attachment)));
+                network.map(ofHost -> Local.of(ofHost, attachment)));
     }
 
     /// What only endpoints on networks of this host have.
@@ -52,8 +52,9 @@ public record TaskEndpoint(
             long priority,
             String childKind) {
         /// The network with the default route comes first.
-        static final Comparator<Local> DEFAULT_ROUTE_FIRST =
-                Comparator.comparingLong((Local own) -> -own.priority()).thenComparing(Local::networkName);
+        static final Comparator<Local> DEFAULT_ROUTE_FIRST = Comparator.comparingLong(
+                        (Local endpoint) -> -endpoint.priority())
+                .thenComparing(Local::networkName);
 
         Local {
             gateways = List.copyOf(gateways);
@@ -87,7 +88,7 @@ public record TaskEndpoint(
     /// The first address of a family that is not link-local.
     public Optional<InetAddress> routableAddress(boolean ipv6) {
         return addresses().stream()
-                .filter(own -> own.isIpv6() == ipv6 && !own.address().isLinkLocalAddress())
+                .filter(cidr -> cidr.isIpv6() == ipv6 && !cidr.address().isLinkLocalAddress())
                 .map(Cidr::address)
                 .findFirst();
     }
@@ -112,18 +113,18 @@ public record TaskEndpoint(
 
     /// @param kind `macvlan` or `ipvlan`
     public boolean isChildOfKind(String kind) {
-        return local.filter(own -> own.childKind().equals(kind)).isPresent();
+        return local.filter(endpoint -> endpoint.childKind().equals(kind)).isPresent();
     }
 
     /// Whether it is a macvlan or ipvlan interface, and not the end of a veth pair.
     public boolean isOnParent() {
-        return local.filter(own -> !own.childKind().isEmpty()).isPresent();
+        return local.filter(endpoint -> !endpoint.childKind().isEmpty()).isPresent();
     }
 
     /// The next hop of a family on a network of this host.
     public Optional<InetAddress> gateway(boolean ipv6) {
         return local.stream()
-                .flatMap(own -> own.gateways().stream())
+                .flatMap(endpoint -> endpoint.gateways().stream())
                 .filter(hop -> ipv6 == hop instanceof Inet6Address)
                 .findFirst();
     }

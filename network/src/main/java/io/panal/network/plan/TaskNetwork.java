@@ -1,5 +1,6 @@
 package io.panal.network.plan;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -116,7 +117,7 @@ public record TaskNetwork(
         }
 
         public boolean hasIpv6() {
-            return Stream.concat(Stream.of(addressCidr), moreAddresses.stream()).anyMatch(own -> own.contains(":"));
+            return Stream.concat(Stream.of(addressCidr), moreAddresses.stream()).anyMatch(cidr -> cidr.contains(":"));
         }
 
         public Attachment withDevice(String name) {
@@ -149,14 +150,14 @@ public record TaskNetwork(
     /// @param options the options of `resolv.conf`, such as `timeout:2`
     /// @param extraHosts lines for the hosts file, such as `10.0.0.7 database`
     /// @param links names that only this task knows
-    /// @param own names of its service that may lead this task to itself
+    /// @param ownNames names of its service that may lead this task to itself
     public record Names(
             List<String> servers,
             List<String> search,
             List<String> options,
             List<String> extraHosts,
             List<Link> links,
-            List<OwnName> own) {
+            @JsonProperty("Own") List<OwnName> ownNames) {
         public static final Names NONE = new Names(List.of(), List.of(), List.of(), List.of());
 
         public Names(List<String> servers, List<String> search, List<String> options, List<String> extraHosts) {
@@ -178,7 +179,7 @@ public record TaskNetwork(
             options = List.copyOf(options);
             extraHosts = List.copyOf(extraHosts);
             links = List.copyOf(links);
-            own = List.copyOf(own);
+            ownNames = List.copyOf(ownNames);
         }
 
         public Names withOwn(List<OwnName> names) {

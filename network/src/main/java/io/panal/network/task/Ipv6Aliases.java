@@ -83,9 +83,9 @@ public final class Ipv6Aliases {
         return ALL.endingWith(address);
     }
 
-    /// @param own an IPv4 address with its subnet's prefix
-    public static Cidr of(Cidr own) {
-        return new Cidr(of(own.address()), ALL.prefix() + own.prefix());
+    /// @param address an IPv4 address with its subnet's prefix
+    public static Cidr of(Cidr address) {
+        return new Cidr(of(address.address()), ALL.prefix() + address.prefix());
     }
 
     /// The next hop to a node: a link-local address, which needs neither a route nor neighbour discovery.

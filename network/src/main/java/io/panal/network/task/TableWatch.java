@@ -22,10 +22,10 @@ public final class TableWatch {
     /// Whether another program has changed a table since the last [#reset].
     public boolean hasChanged() throws IOException {
         int now = Nftables.generation(netfilter);
-        int own = netfilter.batches();
-        hasChanged |= now - generation != own - batches;
+        int ownBatches = netfilter.batches();
+        hasChanged |= now - generation != ownBatches - batches;
         generation = now;
-        batches = own;
+        batches = ownBatches;
         return hasChanged;
     }
 

@@ -214,7 +214,7 @@ public final class TaskNamespace implements Closeable {
             if (isUp
                     && (before
                             || Routes.addresses(route).stream()
-                                    .noneMatch(own -> own.address().equals(alias.address())))) {
+                                    .noneMatch(address -> address.address().equals(alias.address())))) {
                 route.send(aliasRequests(route, alias, routes.isMarked()));
             }
         }
@@ -276,20 +276,21 @@ public final class TaskNamespace implements Closeable {
         for (TaskEndpoint endpoint : plan.endpoints()) {
             int index = Links.required(route, endpoint.device()).index();
             messages.add(Links.up(index));
-            endpoint.addresses().forEach(own -> messages.add(Routes.addAddress(index, own.address(), own.prefix())));
+            endpoint.addresses()
+                    .forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
             for (Cidr subnet : endpoint.onLinkSubnets()) {
                 endpoint.addresses().stream()
-                        .filter(own -> own.isIpv6() == subnet.isIpv6())
+                        .filter(address -> address.isIpv6() == subnet.isIpv6())
                         .findFirst()
-                        .ifPresent(own -> messages.add(
-                                Routes.connectedRoute(index, own.address(), subnet.address(), subnet.prefix())));
+                        .ifPresent(address -> messages.add(
+                                Routes.connectedRoute(index, address.address(), subnet.address(), subnet.prefix())));
             }
         }
         if (plan.gatewayAddress().isPresent()) {
-            Cidr own = plan.gatewayAddress().get();
+            Cidr source = plan.gatewayAddress().get();
             int index = Links.required(route, plan.gatewayDevice()).index();
             messages.add(Links.up(index));
-            messages.add(Routes.addAddress(index, own.address(), own.prefix()));
+            messages.add(Routes.addAddress(index, source.address(), source.prefix()));
         }
         if (outbound.isPresent()) {
             OutboundRoutes routes = outbound.get();
@@ -401,7 +402,7 @@ public final class TaskNamespace implements Closeable {
     private static Map<String, List<Cidr>> devices(TaskPlan plan, Optional<OutboundRoutes> outbound) {
         Map<String, List<Cidr>> devices = new LinkedHashMap<>();
         plan.endpoints().forEach(endpoint -> devices.put(endpoint.device(), endpoint.addresses()));
-        plan.gatewayAddress().ifPresent(own -> devices.put(plan.gatewayDevice(), List.of(own)));
+        plan.gatewayAddress().ifPresent(address -> devices.put(plan.gatewayDevice(), List.of(address)));
         outbound.flatMap(OutboundRoutes::alias)
                 .ifPresent(alias -> devices.put("lo", List.of(new Cidr(alias.address(), HOST_PREFIX))));
         return devices;
@@ -435,12 +436,12 @@ public final class TaskNamespace implements Closeable {
 
     /// Adds routes to the IPv4 subnets of an endpoint's network. Safe to repeat.
     public void addSubnets(TaskEndpoint endpoint, List<Cidr> subnets) throws IOException {
-        InetAddress own = endpoint.address().address();
+        InetAddress source = endpoint.address().address();
         for (Cidr subnet : subnets) {
-            if (!subnet.contains(own) && !addedSubnets.contains(subnet)) {
+            if (!subnet.contains(source) && !addedSubnets.contains(subnet)) {
                 try (Netlink route = Netlink.route(namespace)) {
                     int index = Links.required(route, endpoint.device()).index();
-                    route.send(Routes.connectedRoute(index, own, subnet.address(), subnet.prefix()));
+                    route.send(Routes.connectedRoute(index, source, subnet.address(), subnet.prefix()));
                 }
                 addedSubnets.add(subnet);
             }

@@ -136,11 +136,11 @@ class BridgeTest {
                 .toList();
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
 
-        LocalNetwork own = networks.create(request("own", Map.of(), List.of()));
+        LocalNetwork network = networks.create(request("own", Map.of(), List.of()));
         List<TaskNetwork.HostPort> port = List.of(new TaskNetwork.HostPort("tcp", 8001, 80));
         var _ = dataplane.attach(container("leaving", port));
-        String address = own.subnets().getFirst().gateway().replaceFirst("1$", "2/22");
-        var _ = attach("inside", new TaskNetwork.Attachment(own.id(), address, List.of()));
+        String address = network.subnets().getFirst().gateway().replaceFirst("1$", "2/22");
+        var _ = attach("inside", new TaskNetwork.Attachment(network.id(), address, List.of()));
 
         assertThat(Hosts.in(1, "ip", "-br", "address").lines().filter(line -> !line.startsWith("panal")))
                 .containsExactlyElementsOf(before);

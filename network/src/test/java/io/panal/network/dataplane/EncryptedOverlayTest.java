@@ -78,7 +78,7 @@ class EncryptedOverlayTest {
     }
 
     private static boolean hasIpsec() throws IOException {
-        Optional<KernelEncryption> kernel = KernelEncryption.of(NetworkNamespace.own());
+        Optional<KernelEncryption> kernel = KernelEncryption.of(NetworkNamespace.ofProcess());
         if (kernel.isPresent()) {
             kernel.get().close();
         }

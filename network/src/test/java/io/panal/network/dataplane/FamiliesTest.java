@@ -131,11 +131,11 @@ class FamiliesTest {
     void virtualAddressesOfBothFamiliesWorkForUdpAndForTheServicesOwnTasks() throws IOException {
         NetworkNamespace web = new NetworkNamespace(first.namespace("web.1"));
         for (String vip : List.of(VIP, VIP6)) {
-            Set<String> own = new TreeSet<>();
+            Set<String> responders = new TreeSet<>();
             for (int i = 0; i < 2; i++) {
-                own.add(hosts.fetch(web, vip, 80).substring(0, 4));
+                responders.add(hosts.fetch(web, vip, 80).substring(0, 4));
             }
-            assertThat(own).as("from a task of the service: " + vip).containsExactly("web1", "web2");
+            assertThat(responders).as("from a task of the service: " + vip).containsExactly("web1", "web2");
             Set<String> datagrams = new TreeSet<>();
             for (int i = 0; i < 2; i++) {
                 datagrams.add(Hosts.fetchUdp(client, vip, 80).substring(0, 4));

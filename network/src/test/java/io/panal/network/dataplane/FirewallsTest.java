@@ -199,7 +199,7 @@ class FirewallsTest {
         fix();
         assertThat(hosts.fetch(box, "172.17.0.2", 80)).startsWith("docker");
         assertThat(answersAtOnce(box, "172.17.0.2", 81)).isFalse();
-        assertThat(Hosts.host(1).enter(HostAddresses::own))
+        assertThat(Hosts.host(1).enter(HostAddresses::local))
                 .containsExactlyInAnyOrder("127.0.0.1", "::1", Hosts.address(1), "2001:db8::100");
     }
 
@@ -237,45 +237,45 @@ class FirewallsTest {
     void theDaemonsPortsAreOpenToNodesAndTheManagersToStrangersOnlyWhileTheyMayNeedIt() throws IOException {
         Hosts.in(1, "nft", DROPPING);
         fix();
-        String own = Hosts.address(1);
+        String local = Hosts.address(1);
         for (int port : List.of(2377, 2378, 7946)) {
             hosts.serve(Hosts.host(1), "daemon", port);
         }
         first.listeners().listens(Purpose.TRANSFER, Optional.of(7946));
         first.listeners().listens(Purpose.MANAGER, Optional.of(2377));
-        assertThat(hosts.fetch(Hosts.client(), own, 2377)).as("before orders").startsWith("daemon");
+        assertThat(hosts.fetch(Hosts.client(), local, 2377)).as("before orders").startsWith("daemon");
 
         first.apply(state(1, Hosts.address(2), Hosts.address6(2), "no address"));
-        assertThat(hosts.fetch(Hosts.host(2), own, 2377)).startsWith("daemon");
+        assertThat(hosts.fetch(Hosts.host(2), local, 2377)).startsWith("daemon");
         assertThat(hosts.fetch(Hosts.host(2), Hosts.address6(1), 7946)).startsWith("daemon");
-        assertThat(answersAtOnce(Hosts.client(), own, 2377)).isFalse();
+        assertThat(answersAtOnce(Hosts.client(), local, 2377)).isFalse();
 
         first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
-        assertThat(hosts.fetch(Hosts.client(), own, 2377)).startsWith("daemon");
-        assertThat(hosts.fetch(Hosts.client(), own, 2378)).startsWith("daemon");
-        assertThat(answersAtOnce(Hosts.client(), own, 7946)).isFalse();
+        assertThat(hosts.fetch(Hosts.client(), local, 2377)).startsWith("daemon");
+        assertThat(hosts.fetch(Hosts.client(), local, 2378)).startsWith("daemon");
+        assertThat(answersAtOnce(Hosts.client(), local, 7946)).isFalse();
 
         first.listeners().listens(Purpose.INVITATION, Optional.empty());
-        assertThat(answersAtOnce(Hosts.client(), own, 2377)).isFalse();
-        assertThat(answersAtOnce(Hosts.client(), own, 2378)).isFalse();
+        assertThat(answersAtOnce(Hosts.client(), local, 2377)).isFalse();
+        assertThat(answersAtOnce(Hosts.client(), local, 2378)).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"false", "true"})
     void onlyNodesCanSendVxlanAlsoToADaemonWithoutOrders(boolean isIpv6) throws IOException {
-        String own = isIpv6 ? Hosts.address6(1) : Hosts.address(1);
+        String local = isIpv6 ? Hosts.address6(1) : Hosts.address(1);
         hosts.serve(Hosts.host(1), "host", 22);
         first.apply(state(1, Hosts.address(2)));
-        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isFalse();
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, local)).isFalse();
 
         first.apply(state(1, Hosts.CLIENT, Hosts.CLIENT6));
-        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isTrue();
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, local)).isTrue();
 
         first.close();
         Hosts.in(1, "nft", "flush ruleset");
         open(Duration.ofHours(1)).listeners().listens(Purpose.TRANSFER, Optional.of(7946));
-        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isTrue();
-        assertThat(arrivesAsVxlan(Hosts.host(2), 1, own)).isFalse();
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, local)).isTrue();
+        assertThat(arrivesAsVxlan(Hosts.host(2), 1, local)).isFalse();
     }
 
     @Test

@@ -81,13 +81,13 @@ class LostHostTest {
 
     @Test
     void endsConnectionsOfClientsOnTheEntryHost() throws IOException {
-        List<SocketChannel> own = List.of(
+        List<SocketChannel> local = List.of(
                 reader(Hosts.host(2), "127.0.0.1"),
                 reader(Hosts.host(2), Hosts.address(2)),
                 reader(Hosts.host(2), "::1"));
         cutPower();
         removeTheTask();
-        for (SocketChannel channel : own) {
+        for (SocketChannel channel : local) {
             assertThat(Hosts.read(channel)).isEqualTo("ended");
         }
     }

@@ -284,10 +284,10 @@ class NeighboursTest {
     }
 
     private void assertFiltered(Sandbox.Endpoint gateway) throws IOException {
-        String own = gateway.addressCidr().replaceAll("/.*", "");
+        String address = gateway.addressCidr().replaceAll("/.*", "");
         assertThat(onApp()).isEqualTo(HONEST);
         assertThat(onIngress()).isEqualTo(HONEST);
-        assertThat(arriving(12, Hosts.host(1), "eth1", HostTable.GATEWAY, own, gateway.gateway(), ALIASES))
+        assertThat(arriving(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIASES))
                 .isEqualTo(HONEST);
         assertThat(hosts.fetch(task(12), "fd00:1::a00:10b", 81)).startsWith("admin");
         assertThat(hosts.fetch(task(12), "fe80::42:aff:fe00:10b%2", 81)).startsWith("admin");

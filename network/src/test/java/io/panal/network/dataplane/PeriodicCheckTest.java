@@ -113,8 +113,8 @@ class PeriodicCheckTest {
         if (published) {
             attachments.add(new TaskNetwork.Attachment("ingressnetwork", Hosts.taskAddress(number) + "/24", List.of()));
         }
-        String own = published ? "10.0.1.10" + number : "10.0.1." + number;
-        attachments.add(new TaskNetwork.Attachment("appnetwork", own + "/24", List.of()));
+        String address = published ? "10.0.1.10" + number : "10.0.1." + number;
+        attachments.add(new TaskNetwork.Attachment("appnetwork", address + "/24", List.of()));
         return new TaskNetwork(id, id, attachments, List.of(), true, TaskNetwork.Names.NONE);
     }
 

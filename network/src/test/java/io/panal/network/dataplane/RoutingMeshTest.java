@@ -285,8 +285,8 @@ class RoutingMeshTest {
         of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published()));
         assertThatThrownBy(() -> hosts.fetch(Hosts.client(), Hosts.address(3), 8080))
                 .isInstanceOf(ConnectException.class);
-        for (String own : List.of("127.0.0.1", Hosts.address(3))) {
-            assertThatThrownBy(() -> hosts.fetch(Hosts.host(3), own, 8080)).isInstanceOf(ConnectException.class);
+        for (String local : List.of("127.0.0.1", Hosts.address(3))) {
+            assertThatThrownBy(() -> hosts.fetch(Hosts.host(3), local, 8080)).isInstanceOf(ConnectException.class);
         }
         of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
         hosts.serve(Hosts.host(3), "other", 8080);

@@ -239,7 +239,7 @@ class SavedRulesetTest {
 
     @Test
     void aDaemonWithoutNetworksRemovesAStaleCopy() throws IOException {
-        Set<String> own = tables();
+        Set<String> panalTables = tables();
         dataplane.apply(state(8080));
         String saved = Rulesets.list(Hosts.host(1));
         dataplane.clear();
@@ -247,11 +247,11 @@ class SavedRulesetTest {
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
         dataplane = hosts.dataplane(1, RepairReports.often());
         dataplane.hostNetworks().matchBridges(List.of());
-        assertThat(tables()).as("at its start").isEqualTo(own);
+        assertThat(tables()).as("at its start").isEqualTo(panalTables);
 
         reports.clear();
         Rulesets.load(Hosts.host(1), saved);
-        reports.awaitRepair("nftables table inet panal", own, SavedRulesetTest::tables);
+        reports.awaitRepair("nftables table inet panal", panalTables, SavedRulesetTest::tables);
     }
 
     private static Set<String> tables() {

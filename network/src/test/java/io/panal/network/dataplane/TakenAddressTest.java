@@ -71,15 +71,15 @@ class TakenAddressTest {
     void repliesOfOtherInterfacesOfThisNodeAreNoConflict() throws IOException {
         Hosts.plugAgain(1);
         hosts.serve(Hosts.host(2), "neighbour", 9999);
-        try (DuplicateAddressCheck own = new DuplicateAddressCheck(Hosts.host(1))) {
-            own.watch(InetAddress.ofLiteral(Hosts.address(1)));
+        try (DuplicateAddressCheck check = new DuplicateAddressCheck(Hosts.host(1))) {
+            check.watch(InetAddress.ofLiteral(Hosts.address(1)));
             for (int round = 0; round < 6; round++) {
-                own.begin();
+                check.begin();
                 // When this answer arrives, the replies to the earlier
                 // probe have arrived, too.
                 assertThat(hosts.fetch(Hosts.host(1), Hosts.address(2), 9999)).isNotEmpty();
-                own.end();
-                assertThat(own.problem()).isEmpty();
+                check.end();
+                assertThat(check.problem()).isEmpty();
             }
         }
     }
@@ -87,19 +87,19 @@ class TakenAddressTest {
     @Test
     void probesAgainAfterTheInterfaceWasDown() throws IOException {
         Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "addr", "add", Hosts.address(1) + "/24", "dev", "eth0");
-        try (DuplicateAddressCheck own = new DuplicateAddressCheck(Hosts.host(1))) {
-            own.watch(InetAddress.ofLiteral(Hosts.address(1)));
+        try (DuplicateAddressCheck check = new DuplicateAddressCheck(Hosts.host(1))) {
+            check.watch(InetAddress.ofLiteral(Hosts.address(1)));
             Hosts.in(1, "ip", "link", "set", "eth0", "down");
             for (int round = 0; round < 6; round++) {
-                own.begin();
-                assertThat(own.end()).isFalse();
+                check.begin();
+                assertThat(check.end()).isFalse();
             }
             Hosts.in(1, "ip", "link", "set", "eth0", "up");
             Instant deadline = Instant.now().plusSeconds(SECONDS);
-            while (own.problem().isEmpty()) {
+            while (check.problem().isEmpty()) {
                 assertThat(Instant.now()).isBefore(deadline);
-                own.begin();
-                own.end();
+                check.begin();
+                check.end();
             }
         }
     }

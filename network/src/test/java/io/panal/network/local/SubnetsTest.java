@@ -46,9 +46,9 @@ class SubnetsTest {
         var subnets = new Subnets(cidrs(networks), cidrs(host), AddressPools.DEFAULT).choose(request(false), ID);
         assertThat(subnets)
                 .singleElement()
-                .satisfies(own -> assertThat(own.cidr()).isEqualTo(chosen))
-                .satisfies(own -> assertThat(own.gateway()).isEqualTo(chosen.replaceFirst("0/[0-9]+", "1")))
-                .satisfies(own -> assertThat(own.asked()).isFalse());
+                .satisfies(subnet -> assertThat(subnet.cidr()).isEqualTo(chosen))
+                .satisfies(subnet -> assertThat(subnet.gateway()).isEqualTo(chosen.replaceFirst("0/[0-9]+", "1")))
+                .satisfies(subnet -> assertThat(subnet.asked()).isFalse());
     }
 
     @Test

@@ -30,7 +30,7 @@ class ResolverTest {
 
     @BeforeEach
     void start() throws IOException {
-        resolver = Resolver.start(new UpstreamServers(NetworkNamespace.own(), Path.of("/dev/null")));
+        resolver = Resolver.start(new UpstreamServers(NetworkNamespace.ofProcess(), Path.of("/dev/null")));
     }
 
     @AfterEach

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record DaemonLog(Level level, boolean isJson) {
     private static final Logger ALL = Logger.getLogger("");
     /// Kept in a field, because the logging system drops loggers without references.
-    private static final Logger OWN = Logger.getLogger("io.panal");
+    private static final Logger PANAL = Logger.getLogger("io.panal");
 
     private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
 
@@ -55,7 +55,7 @@ public record DaemonLog(Level level, boolean isJson) {
         handler.setFormatter(isJson ? new Objects() : isJournal() ? new JournalLines() : new Lines());
         ALL.addHandler(handler);
         ALL.setLevel(level.intValue() < Level.INFO.intValue() ? Level.INFO : level);
-        OWN.setLevel(level);
+        PANAL.setLevel(level);
     }
 
     /// Whether standard error leads to systemd's journal, which adds its own time. Source: systemd.exec(5).

@@ -76,7 +76,7 @@ final class NetworkSettings {
                         bridge.isPresent() && part.isPresent()
                                 ? part.get().network().toString()
                                 : "",
-                        bridge.map(own -> Cidr.shown(own.address())).orElse(""),
+                        bridge.map(address -> Cidr.shown(address.address())).orElse(""),
                         Map.of()));
     }
 

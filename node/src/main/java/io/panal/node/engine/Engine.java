@@ -296,8 +296,8 @@ public final class Engine implements Handler, AutoCloseable {
     private Handler through(Router.Interceptor door, Router.Interceptor inside) {
         return exchange -> router.handle(
                 exchange,
-                (route, call, endpoint) ->
-                        door.pass(route, call, allowed -> answer(allowed, own -> inside.pass(route, own, endpoint))));
+                (route, call, endpoint) -> door.pass(
+                        route, call, allowed -> answer(allowed, admitted -> inside.pass(route, admitted, endpoint))));
     }
 
     private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {

@@ -54,7 +54,7 @@ final class AlertSender {
 
     private Optional<Receiver> receiver() {
         return role.view().alertSecrets().stream()
-                .filter(own -> own.id().equals(secret) && term > 0 && role.term() == term)
+                .filter(stored -> stored.id().equals(secret) && term > 0 && role.term() == term)
                 .findFirst()
                 .map(Receiver::new);
     }

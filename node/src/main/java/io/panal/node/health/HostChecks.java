@@ -87,7 +87,7 @@ final class HostChecks implements AutoCloseable {
                         found.isEmpty() && history.isEmpty()
                                 ? List.of()
                                 : history.after(found, Instant.now(), uptime.elapsed()));
-                boolean isWell = found.stream().allMatch(own -> own.severity() == Severity.NOTE);
+                boolean isWell = found.stream().allMatch(condition -> condition.severity() == Severity.NOTE);
                 boolean _ = asked.tryAcquire((isWell ? WHILE_WELL : WHILE_ILL).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
@@ -128,7 +128,8 @@ final class HostChecks implements AutoCloseable {
 
     private static Stream<Condition> without(List<Condition> all, List<Condition> others) {
         return all.stream()
-                .filter(own -> others.stream().noneMatch(other -> other.key().equals(own.key())));
+                .filter(condition ->
+                        others.stream().noneMatch(other -> other.key().equals(condition.key())));
     }
 
     @Override

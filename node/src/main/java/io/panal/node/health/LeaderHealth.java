@@ -31,14 +31,14 @@ final class LeaderHealth {
     private record Duty(long term, Id<Secret> receiver) {}
 
     private final ManagerRole role;
-    private final Supplier<List<Condition>> own;
+    private final Supplier<List<Condition>> leaderConditions;
     private final Map<Duty, AlertSender> senders = new ConcurrentHashMap<>();
     private List<Problem> listed = List.of();
     private Deadline reused = Deadline.after(Duration.ZERO);
 
-    LeaderHealth(ManagerRole role, Supplier<List<Condition>> own) {
+    LeaderHealth(ManagerRole role, Supplier<List<Condition>> leaderConditions) {
         this.role = role;
-        this.own = own;
+        this.leaderConditions = leaderConditions;
     }
 
     Reply reply(HealthQuestion question) {
@@ -76,7 +76,7 @@ final class LeaderHealth {
         return seen.view()
                 .nodes()
                 .find(seen.leader())
-                .map(self -> Problems.with(listed, Problem.Subject.of(self), own.get()))
+                .map(self -> Problems.with(listed, Problem.Subject.of(self), leaderConditions.get()))
                 .orElse(listed);
     }
 

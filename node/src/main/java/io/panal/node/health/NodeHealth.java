@@ -87,7 +87,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public List<Condition> conditions() {
-        List<Condition> ofHost = running.map(own -> own.checks().conditions()).orElse(List.of());
+        List<Condition> ofHost =
+                running.map(started -> started.checks().conditions()).orElse(List.of());
         List<Waits.Late> late = Waits.late();
         return late.isEmpty()
                 ? ofHost
@@ -125,7 +126,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public void surroundingsChanged(Surroundings next) {
         around = next;
-        running.ifPresent(own -> own.checks().lookSoon());
+        running.ifPresent(started -> started.checks().lookSoon());
     }
 
     @Override
@@ -142,17 +143,18 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException {
-        Running own = running.orElseThrow();
+        Running started = running.orElseThrow();
         if (isFresh) {
-            own.checks().awaitLook();
+            started.checks().awaitLook();
         }
-        Standing _ = own.node().standing();
-        var self = new Problem.Subject("node", own.node().membership().nodeId(), NodeDescription.hostname());
-        Optional<ManagerRole> asked = voter(own.node());
+        Standing _ = started.node().standing();
+        var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
+        Optional<ManagerRole> asked = voter(started.node());
         Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : ofSwarm(asked.get());
         List<Condition> ofRole = List.of();
         if (ofSwarm.isEmpty()) {
-            ofRole = ofRole(own.node(), asked.isPresent() && voter(own.node()).isPresent() ? asked : Optional.empty());
+            ofRole = ofRole(
+                    started.node(), asked.isPresent() && voter(started.node()).isPresent() ? asked : Optional.empty());
         }
         synchronized (standing) {
             ofRole = standing.after(ofRole, Instant.now(), uptime.elapsed());
@@ -200,7 +202,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         }
         Swarm.Membership membership = node.membership();
         Optional<Halt> halt = node.manager().flatMap(ManagerRole::halt);
-        if (halt.filter(own -> own.cause() == Halt.Cause.FULL_DISK).isPresent()) {
+        if (halt.filter(stop -> stop.cause() == Halt.Cause.FULL_DISK).isPresent()) {
             return List.of(Condition.critical(
                     Kind.MEMBERSHIP,
                     "this manager has no vote: " + halt.get().why(),
@@ -270,6 +272,6 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public void close() {
-        running.ifPresent(own -> own.checks().close());
+        running.ifPresent(started -> started.checks().close());
     }
 }

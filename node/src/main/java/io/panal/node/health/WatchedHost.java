@@ -175,17 +175,17 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     private static List<Condition> certificates(SwarmNode node) {
         List<Condition> found = new ArrayList<>();
         Instant now = Instant.now();
-        node.measures().ifPresent(own -> {
-            if (own.certificateEnd().isBefore(now.plus(Duration.ofMinutes(10)))
-                    && own.certificateEnd().isAfter(now)) {
+        node.measures().ifPresent(measures -> {
+            if (measures.certificateEnd().isBefore(now.plus(Duration.ofMinutes(10)))
+                    && measures.certificateEnd().isAfter(now)) {
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
-                        "its certificate expires at %s, and was not renewed".formatted(own.certificateEnd()),
+                        "its certificate expires at %s, and was not renewed".formatted(measures.certificateEnd()),
                         "`docker info` on that node says why"));
             }
             node.manager()
                     .filter(role -> role.term() > 0)
-                    .flatMap(_ -> Problems.ofRoot(own.rootEnd(), now))
+                    .flatMap(_ -> Problems.ofRoot(measures.rootEnd(), now))
                     .ifPresent(found::add);
         });
         return found;

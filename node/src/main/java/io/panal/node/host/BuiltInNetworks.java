@@ -34,11 +34,13 @@ public final class BuiltInNetworks {
     /// it.
     public List<Own> all() throws IOException {
         boolean isMade = local.gatewayAddress().isPresent();
-        return ALL.stream().filter(own -> isMade || !own.name().equals(GATEWAY)).toList();
+        return ALL.stream()
+                .filter(network -> isMade || !network.name().equals(GATEWAY))
+                .toList();
     }
 
     public Optional<Own> called(String text) throws IOException {
-        return all().stream().filter(own -> own.isCalled(text)).findFirst();
+        return all().stream().filter(network -> network.isCalled(text)).findFirst();
     }
 
     /// Returns the name of a network that users can neither create nor remove, including the default bridge.
@@ -48,6 +50,9 @@ public final class BuiltInNetworks {
                         && NetworkIds.derived(LocalNetwork.DEFAULT).startsWith(text));
         return isDefault
                 ? Optional.of(LocalNetwork.DEFAULT)
-                : ALL.stream().filter(own -> own.isCalled(text)).map(Own::name).findFirst();
+                : ALL.stream()
+                        .filter(network -> network.isCalled(text))
+                        .map(Own::name)
+                        .findFirst();
     }
 }

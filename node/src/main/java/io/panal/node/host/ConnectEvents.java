@@ -67,12 +67,14 @@ public final class ConnectEvents {
 
     /// Handles a published network event.
     void published(EngineEvent event) {
-        String container = event.own().getOrDefault("container", "");
+        String container = event.details().getOrDefault("container", "");
         if (!event.type().equals("network") || container.isEmpty()) {
             return;
         }
         Joined network = new Joined(
-                event.id(), event.own().getOrDefault("name", ""), event.own().getOrDefault("type", ""));
+                event.id(),
+                event.details().getOrDefault("name", ""),
+                event.details().getOrDefault("type", ""));
         if (event.action().equals("connect")) {
             add(container, network);
         } else {

@@ -158,7 +158,9 @@ public final class ContainerCreation {
                     details.origin());
             List<String> warnings = new ArrayList<>(UnsupportedCombinations.warnings(details.hostConfig()));
             warnings.addAll(UnsupportedCombinations.unweighted(body.hostConfig(), weights));
-            details.networks().values().forEach(own -> warnings.addAll(OptionKeys.ENDPOINT.warnings(own.driverOpts())));
+            details.networks()
+                    .values()
+                    .forEach(endpoint -> warnings.addAll(OptionKeys.ENDPOINT.warnings(endpoint.driverOpts())));
             return new Created(containers.create(plan), warnings);
         } catch (IOException refused) {
             mounts.discard(containers.list());
@@ -210,11 +212,11 @@ public final class ContainerCreation {
             named = named.connected(name(entry.getKey()), entry.getValue());
         }
         String mac = body.config().macAddress();
-        for (EndpointSettings own : named.endpoints()) {
+        for (EndpointSettings endpoint : named.endpoints()) {
             if (!mac.isEmpty()
-                    && own.network().equals(name(named.networkMode()))
-                    && own.asked().macAddress().isEmpty()) {
-                named = named.connected(own.network(), own.asked().reachedBy(mac));
+                    && endpoint.network().equals(name(named.networkMode()))
+                    && endpoint.asked().macAddress().isEmpty()) {
+                named = named.connected(endpoint.network(), endpoint.asked().reachedBy(mac));
             }
         }
         return named;
@@ -279,7 +281,7 @@ public final class ContainerCreation {
 
     private LogDriverOptions log(HostConfig host) {
         LogDriverOptions asked = host.logConfig()
-                .map(own -> new LogDriverOptions(own.type(), own.config()))
+                .map(log -> new LogDriverOptions(log.type(), log.config()))
                 .orElse(new LogDriverOptions("", Map.of()));
         return containers.defaults().log(asked);
     }
@@ -369,9 +371,9 @@ public final class ContainerCreation {
         if (mode.startsWith("container:")) {
             // The other container need not run yet: compose creates all containers before it starts one.
             Container other = sharing(mode.substring("container:".length()));
-            NetworkPlan own = other.plan().host().network();
-            if (!(own instanceof NetworkPlan.Isolated)) {
-                return own;
+            NetworkPlan shared = other.plan().host().network();
+            if (!(shared instanceof NetworkPlan.Isolated)) {
+                return shared;
             }
             if (!(other.state() instanceof ContainerState.Running running)) {
                 throw ContainerStarts.unjoinable(other);

@@ -33,9 +33,9 @@ public final class ContainerLookup {
     /// @throws ContainersException if there is none
     public Container require(String name) throws ContainersException {
         String plain = name.startsWith("/") ? name.substring(1) : name;
-        Optional<Container> own = find(plain);
-        if (own.isPresent()) {
-            return own.get();
+        Optional<Container> local = find(plain);
+        if (local.isPresent()) {
+            return local.get();
         }
         List<Container> begun = plain.isEmpty()
                 ? List.of()

@@ -128,16 +128,16 @@ final class ContainerMounts {
         boolean readOnly = MountRules.isReadOnlyFrom(from);
         return lookup.beside(from.split(":", 2)[0]).plan().mounts().stream()
                 .<MountPlan>flatMap(mount -> switch (mount) {
-                    case MountPlan.Volume own ->
+                    case MountPlan.Volume volume ->
                         Stream.of(new MountPlan.Volume(
-                                own.source(),
-                                own.target(),
-                                readOnly || own.readOnly(),
-                                own.copy(),
-                                own.subpath(),
-                                own.anonymous()));
-                    case MountPlan.Bind own -> Stream.of(readOnly ? own.madeReadOnly() : own);
-                    case MountPlan.Image own -> Stream.of(own);
+                                volume.source(),
+                                volume.target(),
+                                readOnly || volume.readOnly(),
+                                volume.copy(),
+                                volume.subpath(),
+                                volume.anonymous()));
+                    case MountPlan.Bind bind -> Stream.of(readOnly ? bind.madeReadOnly() : bind);
+                    case MountPlan.Image image -> Stream.of(image);
                     case MountPlan.Memory _ -> Stream.empty();
                 })
                 .toList();

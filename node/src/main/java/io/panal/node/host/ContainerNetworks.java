@@ -102,10 +102,10 @@ public final class ContainerNetworks {
             return Optional.empty();
         }
         NamesPlan asked = details.names(container.plan().host().names());
-        NamesPlan own = asked.knowing(
+        NamesPlan names = asked.knowing(
                 Stream.concat(asked.hosts().stream(), linked.stream()).toList());
         boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
-        var wishes = new Wishes(container.plan().name(), own, ports(details), disablesIpv6);
+        var wishes = new Wishes(container.plan().name(), names, ports(details), disablesIpv6);
         Sandbox sandbox = attach(container.id(), wishes, endpoints);
         describe(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
@@ -117,15 +117,15 @@ public final class ContainerNetworks {
             }
         }
         boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
-        return Optional.of(named ? resolving(own, sandbox) : listed(own, sandbox));
+        return Optional.of(named ? resolving(names, sandbox) : listed(names, sandbox));
     }
 
     /// Tells the data plane what runs in a container's network.
     public static void describe(Dataplane dataplane, Container container) throws IOException {
         Optional<Owner.OfTask> task = container.plan().origin().task();
         dataplane.describe(
-                task.map(own -> own.task().value()).orElseGet(() -> name(container.id())),
-                task.map(own -> own.service().value()).orElse(""),
+                task.map(owner -> owner.task().value()).orElseGet(() -> name(container.id())),
+                task.map(owner -> owner.service().value()).orElse(""),
                 Capabilities.of(container.plan().host().security(), -1).contains("CAP_NET_ADMIN"));
     }
 
@@ -133,7 +133,7 @@ public final class ContainerNetworks {
     private record Wishes(String name, NamesPlan names, List<TaskNetwork.HostPort> ports, boolean disablesIpv6) {}
 
     private Sandbox attach(String id, Wishes wishes, List<EndpointSettings> endpoints) throws IOException {
-        NamesPlan own = wishes.names();
+        NamesPlan wished = wishes.names();
         Dataplane plane = dataplane.orElseThrow();
         int asked = 0;
         try {
@@ -142,7 +142,7 @@ public final class ContainerNetworks {
             List<TaskNetwork.Link> links = new ArrayList<>();
             boolean leadsOut = false;
             for (EndpointSettings endpoint : endpoints) {
-                List<String> called = endpoint.names(id, wishes.name(), own.hostname());
+                List<String> called = endpoint.names(id, wishes.name(), wished.hostname());
                 boolean hasIpv6 = !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
                 Optional<LocalNetwork> here = here(endpoint.network());
                 if (here.isPresent()) {
@@ -175,9 +175,10 @@ public final class ContainerNetworks {
                 }
                 links.addAll(endpoint.links(attachments.getLast().networkId()));
             }
-            var names = new TaskNetwork.Names(own.nameservers(), own.searches(), own.options(), own.hosts(), links);
+            var names = new TaskNetwork.Names(
+                    wished.nameservers(), wished.searches(), wished.options(), wished.hosts(), links);
             return plane.attach(
-                    new TaskNetwork(name(id), own.wholeName(), attachments, wishes.ports(), leadsOut, names));
+                    new TaskNetwork(name(id), wished.wholeName(), attachments, wishes.ports(), leadsOut, names));
         } finally {
             // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
             Set<String> kept = plane.attached(name(id)).stream()
@@ -307,19 +308,23 @@ public final class ContainerNetworks {
 
     /// The network's DNS server resolves names; the files contain only the container's own addresses and that
     /// server.
-    private static NamesPlan resolving(NamesPlan own, Sandbox sandbox) {
-        return listed(own, sandbox)
+    private static NamesPlan resolving(NamesPlan names, Sandbox sandbox) {
+        return listed(names, sandbox)
                 .asking(sandbox.words("nameserver"), sandbox.words("search"), sandbox.words("options"));
     }
 
-    private static NamesPlan listed(NamesPlan own, Sandbox sandbox) {
-        return own.knowing(sandbox.hosts());
+    private static NamesPlan listed(NamesPlan names, Sandbox sandbox) {
+        return names.knowing(sandbox.hosts());
     }
 
     /// A container's present addresses; none if it has stopped.
     public List<Sandbox.Endpoint> endpoints(Container container) {
-        String owner =
-                container.plan().origin().task().map(own -> own.task().value()).orElseGet(() -> name(container.id()));
+        String owner = container
+                .plan()
+                .origin()
+                .task()
+                .map(task -> task.task().value())
+                .orElseGet(() -> name(container.id()));
         return dataplane
                 .flatMap(network -> network.attached(owner))
                 .map(Sandbox::endpoints)

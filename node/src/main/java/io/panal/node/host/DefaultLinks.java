@@ -67,14 +67,14 @@ final class DefaultLinks {
         for (LinkNames.Linked link : new LinkNames(lookup).of(container)) {
             Container other = link.other();
             String name = other.plan().name();
-            String own = link.alias().equals(name) ? "" : " " + name;
+            String suffix = link.alias().equals(name) ? "" : " " + name;
             address(other)
                     .ifPresent(address -> lines.add("%s %s %s%s"
                             .formatted(
                                     address,
                                     link.alias(),
                                     other.plan().host().names().hostname(),
-                                    own)));
+                                    suffix)));
         }
         return lines;
     }

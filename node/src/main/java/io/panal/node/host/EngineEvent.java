@@ -18,24 +18,24 @@ public record EngineEvent(
         String type,
         String action,
         String id,
-        Map<String, String> own,
+        Map<String, String> details,
         Map<String, String> labels,
         String scope,
         Instant at,
         String stack) {
     public EngineEvent {
-        own = Map.copyOf(own);
+        details = Map.copyOf(details);
     }
 
     /// An event about something without labels.
-    public EngineEvent(String type, String action, String id, Map<String, String> own, String scope, Instant at) {
-        this(type, action, id, own, Map.of(), scope, at, "");
+    public EngineEvent(String type, String action, String id, Map<String, String> details, String scope, Instant at) {
+        this(type, action, id, details, Map.of(), scope, at, "");
     }
 
     /// The labels, with the event's own attributes over them, ordered by name.
     public Map<String, String> attributes() {
         Map<String, String> all = new TreeMap<>(labels);
-        all.putAll(own);
+        all.putAll(details);
         return all;
     }
 
@@ -65,7 +65,7 @@ public record EngineEvent(
             node.put("status", action);
             node.put("id", id);
             if (type.equals("container")) {
-                node.put("from", own.getOrDefault("image", ""));
+                node.put("from", details.getOrDefault("image", ""));
             }
         }
         node.put("Type", type);

@@ -47,16 +47,16 @@ final class HostPortChoice {
         if (details.hostConfig().publishAllPorts()) {
             details.config().ports(ofImage).forEach(port -> asked.putIfAbsent(port, List.of()));
         }
-        Set<Integer> own = new HashSet<>();
-        starting.put(container.id(), own);
-        asked.values().forEach(bindings -> own.addAll(numbers(bindings)));
+        Set<Integer> reserved = new HashSet<>();
+        starting.put(container.id(), reserved);
+        asked.values().forEach(bindings -> reserved.addAll(numbers(bindings)));
         Map<String, List<PortBinding>> chosen = new LinkedHashMap<>();
         for (var entry : asked.entrySet()) {
             List<Integer> former = numbers(details.ports().getOrDefault(entry.getKey(), List.of()));
             List<PortBinding> bindings = new ArrayList<>();
             for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY) : entry.getValue()) {
                 int port = port(binding.hostPort(), protocol(entry.getKey()), former);
-                own.add(port);
+                reserved.add(port);
                 bindings.add(new PortBinding(binding.hostIp(), String.valueOf(port)));
             }
             chosen.put(entry.getKey(), bindings);

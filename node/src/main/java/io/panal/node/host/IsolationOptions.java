@@ -64,7 +64,7 @@ final class IsolationOptions {
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
         var further = new IsolationPlan.Further(host.annotations(), limits, devices, runtime, options.writableGroups());
-        return Optional.of(further).filter(own -> !own.equals(IsolationPlan.Further.NONE));
+        return Optional.of(further).filter(given -> !given.equals(IsolationPlan.Further.NONE));
     }
 
     private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> wanted) {
@@ -91,7 +91,7 @@ final class IsolationOptions {
                 ofHost.add(mode.kind());
             } else if (mode.other().isPresent() && !mode.kind().equals("uts")) {
                 ofOthers.put(mode.kind(), mode.other().get());
-            } else if (!mode.own().contains(mode.said())) {
+            } else if (!mode.privateModes().contains(mode.said())) {
                 throw ContainersException.invalid(
                         "invalid %s mode: %s".formatted(mode.kind().toUpperCase(Locale.ROOT), mode.said()));
             }
@@ -106,8 +106,8 @@ final class IsolationOptions {
 
     /// The mode of a namespace.
     ///
-    /// @param own values that mean a new namespace
-    private record Mode(String kind, String said, List<String> own) {
+    /// @param privateModes values that mean a new namespace
+    private record Mode(String kind, String said, List<String> privateModes) {
         /// The container whose namespace is to be shared.
         Optional<String> other() {
             return Optional.of(said)

@@ -93,8 +93,10 @@ final class RequestRules {
         }
         refuse(!isHost(wish.ipv4(), Inet4Address.class), wrong + "invalid IPv4 address: " + wish.ipv4());
         refuse(!isHost(wish.ipv6(), Inet6Address.class), wrong + "invalid IPv6 address: " + wish.ipv6());
-        for (String own : wish.linkLocal()) {
-            refuse(own.isEmpty() || !isHost(own, InetAddress.class), wrong + "invalid link-local IP address: " + own);
+        for (String linkLocal : wish.linkLocal()) {
+            refuse(
+                    linkLocal.isEmpty() || !isHost(linkLocal, InetAddress.class),
+                    wrong + "invalid link-local IP address: " + linkLocal);
         }
         Optional<LocalNetwork> network = networks.find(endpoint.network());
         try {

@@ -59,19 +59,19 @@ public final class TaskImages implements TaskWork.ImageSource {
             return tag.storeName();
         }
         String pinned = tag.name() + "@" + wanted.managerDigest();
-        Optional<StoredImage> own = store.findWhole(tag.storeName());
-        if (own.isEmpty()) {
+        Optional<StoredImage> local = store.findWhole(tag.storeName());
+        if (local.isEmpty()) {
             return ensure(pinned, wanted.registryAuth());
         }
         // A registry that is down must not replace what it gave this node by the manager's older copy.
-        boolean isPulled = store.has(tag.name() + "@" + own.get().digest());
-        if (isPulled || own.get().digest().equals(wanted.managerDigest())) {
+        boolean isPulled = store.has(tag.name() + "@" + local.get().digest());
+        if (isPulled || local.get().digest().equals(wanted.managerDigest())) {
             return tag.storeName();
         }
         Reference managers = reference(pinned);
         boolean isUsable = obtain(managers, wanted.registryAuth()).isEmpty()
                 && store.find(managers.storeName())
-                        .filter(other -> architecture(other).equals(architecture(own.get())))
+                        .filter(other -> architecture(other).equals(architecture(local.get())))
                         .isPresent();
         return (isUsable ? managers : tag).storeName();
     }

@@ -40,7 +40,7 @@ public final class Invitations implements Closeable {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
-    private final OwnPackage own;
+    private final OwnPackage ownPackage;
     private final Ticket.Issuer issuer;
     private final NodeListeners firewall;
     private final List<InvitationSecret> secrets = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ public final class Invitations implements Closeable {
     /// @param packer program that builds the package from the installed files, `setup/package/pack`
     /// @param packages directory for built packages
     public Invitations(Path packer, Path packages, Ticket.Issuer issuer, NodeListeners firewall) {
-        own = new OwnPackage(packer, packages);
+        ownPackage = new OwnPackage(packer, packages);
         this.issuer = issuer;
         this.firewall = firewall;
     }
@@ -65,14 +65,14 @@ public final class Invitations implements Closeable {
     /// @throws HttpRefusal if no invitation is possible, with what to do
     public Invitation open(Request request) throws IOException {
         Ticket ticket = issuer.ticket(request.role());
-        OwnPackage.Build _ = own.build();
+        OwnPackage.Build _ = ownPackage.build();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
         lock.lock();
         try {
             PinnedListener open = listener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
             InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
-            own.prepare();
+            ownPackage.prepare();
             LOG.log(
                     INFO,
                     () -> "hosts invited role=%s port=%d for=%s"
@@ -159,7 +159,7 @@ public final class Invitations implements Closeable {
                 throw new HttpRefusal(404, EXPIRED);
             }
             if (isPackage) {
-                send(exchange, own.file());
+                send(exchange, ownPackage.file());
             } else {
                 respond(exchange, 200, script(exchange, secret.orElseThrow()));
             }
@@ -171,7 +171,7 @@ public final class Invitations implements Closeable {
 
     private String script(Exchange exchange, InvitationSecret secret) throws IOException {
         Ticket ticket = secret.ticket();
-        OwnPackage.Build build = own.build();
+        OwnPackage.Build build = ownPackage.build();
         String host = exchange.header("Host").orElse("");
         LOG.log(
                 INFO,

@@ -116,7 +116,7 @@ public final class ClusterState implements ReplicatedState {
             applyPart(index, entry);
             return;
         }
-        Batch batch = proposed.filter(own -> Arrays.equals(own.entry(), entry))
+        Batch batch = proposed.filter(proposal -> Arrays.equals(proposal.entry(), entry))
                 .map(Proposed::batch)
                 .orElseGet(() -> Codec.BINARY.read(entry, Batch.class));
         Release.mustRead(batch.needs());

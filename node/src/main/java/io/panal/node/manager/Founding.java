@@ -30,9 +30,9 @@ public record Founding(Cluster cluster, Credentials credentials) {
             SigningCa given = settings.signingCa();
             Optional<X509Certificate> external =
                     ExternalCas.firstRoot(asked, given).map(GivenRoots::certificate);
-            Authority own =
+            Authority authority =
                     GivenRoots.authority(given.certificate(), given.key()).orElse(fresh);
-            X509Certificate root = external.orElse(own.certificate());
+            X509Certificate root = external.orElse(authority.certificate());
             String text = Pem.text(List.of(root));
             var cluster = new Cluster(
                     new Id<>(first.clusterId()),
@@ -42,7 +42,7 @@ public record Founding(Cluster cluster, Credentials credentials) {
                             .toList()),
                     new Cluster.Authority(
                             text,
-                            external.isPresent() ? "" : own.keyText(),
+                            external.isPresent() ? "" : authority.keyText(),
                             SwarmKeys.tokens(root),
                             TlsFacts.of(root),
                             Optional.empty(),

@@ -58,7 +58,7 @@ final class HostLiveness implements AutoCloseable {
     }
 
     private void work() {
-        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             while (!closed) {
                 if (!leads) {
                     LockSupport.park(this);
@@ -93,7 +93,7 @@ final class HostLiveness implements AutoCloseable {
     private void probeSilentHosts(TcpSockets sockets) throws IOException {
         Map<InetAddress, Stopwatch> echoes = new HashMap<>();
         Map<Id<Node>, Duration> longest = new TreeMap<>();
-        try (IcmpEcho asking = IcmpEcho.open(NetworkNamespace.own())) {
+        try (IcmpEcho asking = IcmpEcho.open(NetworkNamespace.ofProcess())) {
             for (List<NodeConnections.Peer> peers = peers(sockets);
                     isAnySilent(peers) && leads && !closed;
                     peers = peers(sockets)) {

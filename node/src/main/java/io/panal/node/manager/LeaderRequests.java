@@ -134,13 +134,13 @@ final class LeaderRequests {
     }
 
     /// Waits for a leader, but never repeats a question that one may have received.
-    Optional<byte[]> ask(byte[] question, UnaryOperator<byte[]> own, Deadline deadline)
+    Optional<byte[]> ask(byte[] question, UnaryOperator<byte[]> locally, Deadline deadline)
             throws IOException, InterruptedException {
         byte[] request = request(ManagerCalls.HEALTH, question);
         while (!deadline.isOver() && manager.halt().isEmpty()) {
             long seen = leadership.count();
             Optional<byte[]> answer =
-                    runtime.isLeading() ? Optional.of(own.apply(question)) : forwarded(request, deadline);
+                    runtime.isLeading() ? Optional.of(locally.apply(question)) : forwarded(request, deadline);
             if (answer.isPresent()) {
                 return answer;
             }

@@ -323,7 +323,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// The term in which this manager leads; 0 if it does not.
     public long term() {
-        return member.get().filter(own -> !own.isClosed()).isPresent() ? runtime.term() : 0;
+        return member.get().filter(consensus -> !consensus.isClosed()).isPresent() ? runtime.term() : 0;
     }
 
     /// Closes a member whose vote no longer counts.

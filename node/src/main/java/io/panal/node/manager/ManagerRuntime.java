@@ -244,8 +244,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         Predicate<View> votes = view -> view.nodes()
                 .find(node)
-                .flatMap(own -> own.membership().member())
-                .filter(own -> own.member().equals(joiner.id()))
+                .flatMap(stored -> stored.membership().member())
+                .filter(logId -> logId.member().equals(joiner.id()))
                 .isPresent();
         return loop.offer(new ManagerEvent.MemberOffered(node, joiner.id(), newestKey), 0, VOTE_TIMEOUT)
                         && state.await(votes, VOTE_TIMEOUT)
@@ -342,7 +342,7 @@ public final class ManagerRuntime implements AutoCloseable {
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
             case Upward.Heartbeat(Optional<Instant> clock) -> {
-                clock.ifPresent(own -> tellSurroundings(from, session, own));
+                clock.ifPresent(time -> tellSurroundings(from, session, time));
                 synchronized (admission) {
                     admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
                 }
@@ -493,7 +493,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 && !node.equals(self)
                 && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
                 && log.shortage().isEmpty()) {
-            log.member().ifPresent(own -> own.follow(node.value(), report.managerAddress()));
+            log.member().ifPresent(consensus -> consensus.follow(node.value(), report.managerAddress()));
         }
     }
 
@@ -564,7 +564,7 @@ public final class ManagerRuntime implements AutoCloseable {
     static boolean isLeaving(Id<Node> node, View view) {
         return view.nodes()
                 .find(node)
-                .filter(own -> own.membership().phase() == Membership.Phase.LEAVING)
+                .filter(stored -> stored.membership().phase() == Membership.Phase.LEAVING)
                 .isPresent();
     }
 
@@ -600,10 +600,10 @@ public final class ManagerRuntime implements AutoCloseable {
                 Stopwatch begin = Stopwatch.started();
                 Duration ahead = Duration.between(Instant.now(), changes.at());
                 stamp = new Stamp(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
-                Waits.Work own = Waits.begin(COMMITS, "a commit", COMMIT);
-                commit = Optional.of(own);
+                Waits.Work committing = Waits.begin(COMMITS, "a commit", COMMIT);
+                commit = Optional.of(committing);
                 log.submit(term, state.entryOf(changes), outcome -> {
-                    own.close();
+                    committing.close();
                     transactions.took(begin.elapsed());
                     busy = Deadline.after(
                             outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);

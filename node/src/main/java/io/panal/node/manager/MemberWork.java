@@ -71,13 +71,13 @@ final class MemberWork {
     void perform(ManagerEffect.OfMembers order) {
         ManagerEvent answer = new ManagerEvent.ChangeEnded(false);
         try {
-            Consensus own = log.get().orElseThrow();
+            Consensus consensus = log.get().orElseThrow();
             answer = switch (order) {
                 case ManagerEffect.CallRoll(List<Id<Node>> members) -> new ManagerEvent.RollCalled(callRoll(members));
                 case ManagerEffect.AddMember(String member, String address, int key) ->
-                    ended(order, add(own, new Member(member, address), key));
-                case ManagerEffect.RemoveMember(Id<Node> node) -> ended(order, own.removeMember(node.value()));
-                case ManagerEffect.HandOver(Id<Node> to) -> ended(order, own.transfer(to.value()));
+                    ended(order, add(consensus, new Member(member, address), key));
+                case ManagerEffect.RemoveMember(Id<Node> node) -> ended(order, consensus.removeMember(node.value()));
+                case ManagerEffect.HandOver(Id<Node> to) -> ended(order, consensus.transfer(to.value()));
             };
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -87,7 +87,7 @@ final class MemberWork {
         }
     }
 
-    private ChangeResult add(Consensus own, Member joiner, int key) throws InterruptedException {
+    private ChangeResult add(Consensus consensus, Member joiner, int key) throws InterruptedException {
         try {
             // Ratis would try for half a minute, and refuse all other changes meanwhile.
             joiner.probe(ROLL_CALL);
@@ -98,7 +98,7 @@ final class MemberWork {
                             .formatted(joiner.address()));
             return new ChangeResult.Failed(String.valueOf(closed.getMessage()));
         }
-        ChangeResult result = own.addMember(joiner, key);
+        ChangeResult result = consensus.addMember(joiner, key);
         failures.compute(joiner.nodeId(), (_, _) -> result instanceof ChangeResult.Failed(String why) ? why : null);
         return result;
     }

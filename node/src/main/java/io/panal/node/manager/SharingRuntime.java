@@ -37,7 +37,7 @@ final class SharingRuntime implements AutoCloseable {
     }
 
     private static Optional<Id<Node>> keeper(View view) {
-        return view.cluster().flatMap(own -> own.spec().registryKeeper());
+        return view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
     }
 
     /// @param bytes what the message takes in memory

@@ -40,30 +40,30 @@ public final class SwarmKeys implements KeyMaker {
     @Override
     public Cluster.Rotation rotation(
             Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
-        Optional<Authority> own = certificate.isEmpty()
+        Optional<Authority> signer = certificate.isEmpty()
                 ? Optional.of(Authority.create(Instant.now()))
                 : GivenRoots.authority(certificate, key);
-        X509Certificate next = own.map(Authority::certificate).orElseGet(() -> GivenRoots.certificate(certificate));
+        X509Certificate next = signer.map(Authority::certificate).orElseGet(() -> GivenRoots.certificate(certificate));
         String text = Pem.text(List.of(next));
         return new Cluster.Rotation(
                 text,
-                own.map(Authority::keyText).orElse(""),
+                signer.map(Authority::keyText).orElse(""),
                 text.equals(present.caCertificate())
                         ? ""
-                        : Pem.text(List.of(crossSigned(present, next, own, externals))),
+                        : Pem.text(List.of(crossSigned(present, next, signer, externals))),
                 tokens(next),
                 TlsFacts.of(next),
-                own.isPresent() ? "" : generationKey());
+                signer.isPresent() ? "" : generationKey());
     }
 
     private X509Certificate crossSigned(
-            Cluster.Authority present, X509Certificate next, Optional<Authority> own, List<ExternalCa> externals) {
+            Cluster.Authority present, X509Certificate next, Optional<Authority> signer, List<ExternalCa> externals) {
         Optional<Authority> root = root(present);
         if (root.isPresent()) {
             return root.get().endorse(next, Instant.now());
         }
         // cfssl signs only requests, and a request needs the next root's key.
-        if (own.isEmpty()) {
+        if (signer.isEmpty()) {
             throw ApiRefusal.invalid(
                     "cannot rotate from one external root to another: run docker swarm ca --rotate without options first");
         }
@@ -75,7 +75,7 @@ public final class SwarmKeys implements KeyMaker {
         try {
             return new ExternalAuthority(
                             certificates(present.caCertificate()).getFirst(), List.of(), urls, identity.get())
-                    .endorse(own.get());
+                    .endorse(signer.get());
         } catch (IOException failed) {
             throw ApiRefusal.invalid("the external CA must sign the next root, with a signing profile named CA, but "
                     + failed.getMessage());

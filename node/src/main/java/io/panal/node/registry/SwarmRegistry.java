@@ -143,8 +143,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private boolean isAt(String host) {
-        int own = clientPort.map(RegistryPort::port).orElse(port);
-        return target.exists() && host.matches("(?i)(127\\.0\\.0\\.1|localhost):0*" + own);
+        int localPort = clientPort.map(RegistryPort::port).orElse(port);
+        return target.exists() && host.matches("(?i)(127\\.0\\.0\\.1|localhost):0*" + localPort);
     }
 
     private void run() {

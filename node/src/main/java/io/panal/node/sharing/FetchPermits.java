@@ -24,10 +24,10 @@ final class FetchPermits {
         lock.lock();
         try {
             open.removeIf(permit -> permit.end().isOver());
-            List<Permit> own =
+            List<Permit> ofNode =
                     open.stream().filter(permit -> permit.node().equals(node)).toList();
-            if (own.size() >= MOST_OF_ONE_NODE) {
-                open.remove(own.getFirst());
+            if (ofNode.size() >= MOST_OF_ONE_NODE) {
+                open.remove(ofNode.getFirst());
             }
             open.add(new Permit(node, piece, Deadline.after(VALID)));
             news.signalAll();

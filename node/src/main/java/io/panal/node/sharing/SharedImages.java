@@ -358,11 +358,11 @@ public final class SharedImages implements AutoCloseable {
     /// @return empty if the session ended first
     private Optional<LeaderWord.Reply> answer(long request, NodeWord question, Membership now)
             throws InterruptedException {
-        long own = session;
+        long current = session;
         asked.add(request);
         try {
             now.leader().send(question);
-            while (session == own && !answers.containsKey(request)) {
+            while (session == current && !answers.containsKey(request)) {
                 changed.await();
             }
             return Optional.ofNullable(answers.remove(request));

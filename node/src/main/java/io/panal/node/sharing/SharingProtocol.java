@@ -28,8 +28,9 @@ final class SharingProtocol {
 
     /// Makes the handshake with any node of this swarm.
     static MutualTls.Connection handshake(Socket plain, MutualTls.Side side, Identity identity) throws IOException {
-        Credentials own = identity.credentials();
-        return new MutualTls(side, new TlsContexts.CertifiedKey(own.chain(), own.key()), identity.anyNode())
+        Credentials credentials = identity.credentials();
+        return new MutualTls(
+                        side, new TlsContexts.CertifiedKey(credentials.chain(), credentials.key()), identity.anyNode())
                 .open(plain);
     }
 

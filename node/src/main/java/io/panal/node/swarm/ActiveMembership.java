@@ -234,9 +234,9 @@ final class ActiveMembership implements AutoCloseable {
         manager = Optional.empty();
         if (contact.heard().generation() > 0) {
             // The manager that has recreated the swarm was once a member of this log.
-            role.filter(own -> own.halt().isEmpty())
-                    .ifPresent(own ->
-                            contact.addManagers(own.consensus().addresses().values()));
+            role.filter(running -> running.halt().isEmpty())
+                    .ifPresent(running ->
+                            contact.addManagers(running.consensus().addresses().values()));
         }
         keyLock.ifPresent(KeyLock::close);
         role.ifPresent(ManagerRole::dismiss);
@@ -272,14 +272,14 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     Upward.Hello greeting(String problem) {
-        Credentials own = identity.credentials();
+        Credentials credentials = identity.credentials();
         var report = new Membership.Report(
                 hostId,
-                Optional.of(own.certificate().getNotAfter().toInstant()),
+                Optional.of(credentials.certificate().getNotAfter().toInstant()),
                 Consensus.nameOf(files.log()),
                 manager.isPresent() ? details.advertiseAddress() : "",
                 problem);
-        return new Upward.Hello(description.certified(TlsFacts.of(own)), details.dataPathAddress(), report);
+        return new Upward.Hello(description.certified(TlsFacts.of(credentials)), details.dataPathAddress(), report);
     }
 
     /// This node dials its own manager at the listen address, because the advertised one may belong to a gateway
@@ -292,14 +292,14 @@ final class ActiveMembership implements AutoCloseable {
 
     /// The managers that the agent may open a session with.
     private List<String> sessionManagers() {
-        Optional<ManagerRole> own = manager.filter(role -> role.condition() == NodeFacts.Member.LISTED);
-        if (own.flatMap(ManagerRole::leader).equals(Optional.of(nodeId()))) {
+        Optional<ManagerRole> running = manager.filter(role -> role.condition() == NodeFacts.Member.LISTED);
+        if (running.flatMap(ManagerRole::leader).equals(Optional.of(nodeId()))) {
             return List.of(details.advertiseAddress());
         }
-        List<String> others = own.isPresent() && contact.trustsLog()
+        List<String> others = running.isPresent() && contact.trustsLog()
                 ? List.of()
                 : contact.heard().managers();
-        return Stream.concat(own.flatMap(ManagerRole::leaderAddress).stream(), others.stream())
+        return Stream.concat(running.flatMap(ManagerRole::leaderAddress).stream(), others.stream())
                 .distinct()
                 .toList();
     }

@@ -63,8 +63,16 @@ public record MembershipFile(Path path) {
             }
             String dataPath = NodeAddresses.dataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
             String formerPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
-            String own = advertiseAddress.replaceFirst(formerPort + "$", ":" + listen.port());
-            return new Details(clusterId, nodeId, manager, listen.toString(), own, dataPath, List.of(own), hostAddress);
+            String advertised = advertiseAddress.replaceFirst(formerPort + "$", ":" + listen.port());
+            return new Details(
+                    clusterId,
+                    nodeId,
+                    manager,
+                    listen.toString(),
+                    advertised,
+                    dataPath,
+                    List.of(advertised),
+                    hostAddress);
         }
 
         /// Replaces the host's former address wherever this node uses it.

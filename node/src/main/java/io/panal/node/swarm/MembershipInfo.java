@@ -92,16 +92,17 @@ final class MembershipInfo {
         String rejoin =
                 "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"
                         .formatted(node.identity().name().role() == NodeRole.MANAGER ? "manager" : "worker");
-        X509Certificate own = node.identity().credentials().certificate();
+        X509Certificate certificate = node.identity().credentials().certificate();
         return switch (wait) {
             case NOTHING, DISMISSAL -> "";
             case TOKEN ->
                 "this node's certificate %s. If this host's clock is wrong, set it. Otherwise %s"
                         .formatted(
                                 node.identity().credentials().expired(Instant.now())
-                                        ? "expired at " + own.getNotAfter().toInstant()
+                                        ? "expired at "
+                                                + certificate.getNotAfter().toInstant()
                                         : "is not valid before "
-                                                + own.getNotBefore().toInstant(),
+                                                + certificate.getNotBefore().toInstant(),
                                 rejoin);
             case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
             case ROOM -> "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log());

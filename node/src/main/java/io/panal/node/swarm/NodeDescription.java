@@ -33,7 +33,7 @@ public final class NodeDescription {
                 new Node.Engine(engineVersion, options.labels(), plugins()),
                 tlsInfo,
                 HostAddresses.ofOthers(),
-                HostAddresses.own(),
+                HostAddresses.local(),
                 Optional.empty());
     }
 

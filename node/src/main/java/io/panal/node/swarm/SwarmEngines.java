@@ -21,18 +21,18 @@ public final class SwarmEngines implements NodeEngines {
     private static final Duration PROBE = Duration.ofSeconds(2);
 
     private final SwarmNode swarm;
-    private final Path own;
+    private final Path localSocket;
 
-    /// @param own socket on which this node's daemon answers requests about tasks
-    public SwarmEngines(SwarmNode swarm, Path own) {
+    /// @param localSocket socket on which this node's daemon answers requests about tasks
+    public SwarmEngines(SwarmNode swarm, Path localSocket) {
         this.swarm = swarm;
-        this.own = own;
+        this.localSocket = localSocket;
     }
 
     @Override
     public ByteStream connect(Id<Node> node) throws IOException, InterruptedException {
         return swarm.nodeId().filter(node::equals).isPresent()
-                ? OwnEngineStream.open(own)
+                ? OwnEngineStream.open(localSocket)
                 : swarm.open(node, KIND, new byte[0]);
     }
 

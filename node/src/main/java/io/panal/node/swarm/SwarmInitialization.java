@@ -54,7 +54,9 @@ public final class SwarmInitialization {
             throw new HttpRefusal(503, "the swarm is still starting: see docker info");
         }
         boolean _ = membership.await(
-                status -> status.facts().stream().allMatch(own -> own.orders().isPresent()), TIMEOUT);
+                status ->
+                        status.facts().stream().allMatch(facts -> facts.orders().isPresent()),
+                TIMEOUT);
     }
 
     private SwarmMembership.Work begin(Swarm.Init order) throws IOException {
@@ -100,13 +102,14 @@ public final class SwarmInitialization {
                     "--force-new-cluster keeps the swarm's CA: leave out --external-ca and the signing CA, and run docker swarm update --external-ca or docker swarm ca --rotate afterwards");
         }
         ActiveMembership node = membership.inside().orElseThrow();
-        Optional<Halt> halt = node.manager().flatMap(ManagerRole::halt).filter(own -> own.cause() != Halt.Cause.OTHER);
+        Optional<Halt> halt =
+                node.manager().flatMap(ManagerRole::halt).filter(stop -> stop.cause() != Halt.Cause.OTHER);
         if (halt.isPresent()) {
             throw new HttpRefusal(503, halt.get().why());
         }
         if (node.manager()
-                .filter(own -> own.condition() == NodeFacts.Member.UNLISTED
-                        && own.view().nodes().find(node.nodeId()).isEmpty())
+                .filter(role -> role.condition() == NodeFacts.Member.UNLISTED
+                        && role.view().nodes().find(node.nodeId()).isEmpty())
                 .isPresent()) {
             throw new HttpRefusal(
                     503, "this manager has not received the swarm's state yet: run the command on another");

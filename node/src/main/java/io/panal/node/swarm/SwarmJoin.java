@@ -86,7 +86,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     /// Whether the node is cut off from its swarm, and the token is one of that swarm.
     private boolean mayReturn(ActiveMembership node) {
         boolean isCutOff = node.heard().session() != NodeFacts.Session.OPEN
-                || membership.host().health().conditions().stream().anyMatch(own -> own.kind() == Condition.Kind.PEERS)
+                || membership.host().health().conditions().stream()
+                        .anyMatch(condition -> condition.kind() == Condition.Kind.PEERS)
                 || List.<Next>of(Wait.TOKEN, Wait.ADDRESS)
                         .contains(membership.status().next());
         return isCutOff

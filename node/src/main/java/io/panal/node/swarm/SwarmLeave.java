@@ -50,7 +50,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
                                 .isPresent()
                         || node.manager()
                                 .flatMap(role -> role.view().nodes().find(node.nodeId()))
-                                .filter(own -> !own.isManager())
+                                .filter(self -> !self.isManager())
                                 .isPresent())
                 .isPresent();
     }

@@ -78,7 +78,7 @@ public final class SwarmLogs implements TaskLogs {
         Optional<Container> container = containers.find(wanted.container());
         while (wanted.query().follow()
                 && container
-                        .filter(own -> own.state() instanceof ContainerState.Created)
+                        .filter(found -> found.state() instanceof ContainerState.Created)
                         .isPresent()) {
             Thread.sleep(LOOK_AGAIN);
             container = containers.find(wanted.container());

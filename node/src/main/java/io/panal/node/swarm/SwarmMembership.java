@@ -200,7 +200,8 @@ final class SwarmMembership implements AutoCloseable {
                 attempt(step);
                 lookAfter(Duration.ZERO);
             } else {
-                boolean isConnected = status.facts().stream().allMatch(own -> own.session() == NodeFacts.Session.OPEN);
+                boolean isConnected =
+                        status.facts().stream().allMatch(facts -> facts.session() == NodeFacts.Session.OPEN);
                 lookAfter(status.next() == Wait.NOTHING && isConnected ? WHILE_SETTLED : WHILE_WAITING);
             }
         } catch (IOException failed) {
@@ -254,8 +255,8 @@ final class SwarmMembership implements AutoCloseable {
                 }
             } finally {
                 answer(Optional.of(
-                        failed instanceof HttpRefusal own
-                                ? own
+                        failed instanceof HttpRefusal refusal
+                                ? refusal
                                 : new HttpRefusal(500, String.valueOf(failed.getMessage()))));
             }
         }
@@ -269,7 +270,7 @@ final class SwarmMembership implements AutoCloseable {
                 intendAnyway(new StoredIntent(
                         Intent.STAY_OUT,
                         InitSettings.NONE,
-                        inside().flatMap(own -> own.heard().otherHost()).orElse(intent.otherHost())));
+                        inside().flatMap(active -> active.heard().otherHost()).orElse(intent.otherHost())));
                 stayOut();
             }
             case REMOVE_OTHERS -> {
@@ -344,11 +345,11 @@ final class SwarmMembership implements AutoCloseable {
                 become(new State.Locked(details.get()));
                 LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
             } else if (details.isPresent() && intent.kind() != Intent.LEAVE) {
-                Credentials own = files.certificates()
+                Credentials credentials = files.certificates()
                         .load()
                         .orElseThrow(() -> new IOException("a file in %s is missing"
                                 .formatted(files.directory().resolve("certificates"))));
-                ActiveMembership _ = open(details.get(), own);
+                ActiveMembership _ = open(details.get(), credentials);
             }
         } catch (IOException | Codec.Malformed unreadable) {
             become(new State.Unusable(MembershipInfo.ofDamage(String.valueOf(unreadable.getMessage()))));

@@ -230,11 +230,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     @Override
     public Optional<Measures> measures() {
         return membership.inside().map(now -> {
-            Credentials own = now.identity().credentials();
+            Credentials credentials = now.identity().credentials();
             return new Measures(
                     now.details().clusterId(),
-                    own.certificate().getNotAfter().toInstant(),
-                    own.roots().getFirst().getNotAfter().toInstant(),
+                    credentials.certificate().getNotAfter().toInstant(),
+                    credentials.roots().getFirst().getNotAfter().toInstant(),
                     now.manager().map(ManagerRole::transactions));
         });
     }

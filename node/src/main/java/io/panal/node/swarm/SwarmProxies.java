@@ -11,21 +11,21 @@ import java.util.Optional;
 
 /// Asks nodes about their proxies for routes: one question and one answer over a link.
 ///
-/// @param own this node's proxy
-public record SwarmProxies(SwarmNode swarm, HttpsProxy own) implements NodeProxies {
+/// @param local this node's proxy
+public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodeProxies {
     static final String KIND = "proxy";
 
     private record Question(int requests) {}
 
     @Override
     public Optional<String> ownProblem() {
-        return own.problem();
+        return local.problem();
     }
 
     @Override
     public Report ask(Id<Node> node, int requests) throws IOException, InterruptedException {
         if (swarm.nodeId().equals(Optional.of(node))) {
-            return report(own, requests);
+            return report(local, requests);
         }
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new Question(requests)))) {
             return NodeAnswers.receive(stream, Report.class);

@@ -41,18 +41,18 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
             new SwarmPorts(membership.host())
                     .requireFree(details, Optional.of(cluster.addressing().dataPathPort()));
         }
-        Credentials own = SwarmKeys.managerCredentials(
+        Credentials credentials = SwarmKeys.managerCredentials(
                 cluster, details.nodeId(), membership.inside().map(ActiveMembership::identity));
         membership.intend(new StoredIntent(Intent.RESTORE));
-        return () -> writeLog(details.roleChanged(true), own);
+        return () -> writeLog(details.roleChanged(true), credentials);
     }
 
     /// The log's generation is the time in seconds, which is above that of any log of this swarm, even of one that
     /// was recreated after the backup. A former manager that returns therefore becomes a worker.
-    private void writeLog(Details details, Credentials own) throws IOException, InterruptedException {
+    private void writeLog(Details details, Credentials credentials) throws IOException, InterruptedException {
         membership.become(new SwarmMembership.State.Outside());
         membership.files().putAside();
-        ActiveMembership node = membership.open(details, own);
+        ActiveMembership node = membership.open(details, credentials);
         Node self = SwarmInitialization.self(details, node.greeting("").description(), Node.Availability.ACTIVE);
         try {
             node.startManager(new ManagerRole.Beginning.Bootstrap(Instant.now().getEpochSecond()))
@@ -66,16 +66,16 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                     failed);
         }
         membership.intend(new StoredIntent(Intent.LEAD_ALONE));
-        membership.files().save(details, own);
+        membership.files().save(details, credentials);
         membership.load();
     }
 
     /// This node's membership in the saved swarm; empty if it is in none.
     private Optional<Details> former(Cluster cluster, boolean isForced) throws HttpRefusal {
-        Optional<Details> own = membership.files().readableSeat();
-        if (own.isEmpty()) {
+        Optional<Details> seat = membership.files().readableSeat();
+        if (seat.isEmpty()) {
             membership.refuseIfJoined();
-        } else if (!own.get().clusterId().equals(cluster.id().value())) {
+        } else if (!seat.get().clusterId().equals(cluster.id().value())) {
             throw new HttpRefusal(
                     409, "this node is in another swarm than the backup's: run `docker swarm leave --force` first");
         } else if (!isForced) {
@@ -83,7 +83,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
                     409,
                     "this node is in the backup's swarm, and a restore undoes all changes since the backup. If a manager is left, run `docker swarm init --force-new-cluster` on it instead; otherwise repeat this command with --force");
         }
-        return own;
+        return seat;
     }
 
     /// The saved state with this node; no other is ready before it has connected. The moves and restores that were

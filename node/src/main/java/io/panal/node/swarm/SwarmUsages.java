@@ -10,13 +10,13 @@ import io.panal.node.usage.UsageReport;
 import java.io.IOException;
 
 /// Asks nodes for their use of processor and memory: one question and one answer over a link.
-public record SwarmUsages(SwarmNode swarm, UsageRecorder own) implements NodeUsages {
+public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeUsages {
     static final String KIND = "usage";
 
     @Override
     public UsageReport ask(Id<Node> node, UsageReport.Question question) throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            return own.report(question);
+            return local.report(question);
         }
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(question))) {
             UsageReport report = NodeAnswers.receive(stream, UsageReport.class);

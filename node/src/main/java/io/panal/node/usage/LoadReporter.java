@@ -143,7 +143,7 @@ public final class LoadReporter implements AutoCloseable {
                                 < 0
                         || container
                                 .health()
-                                .filter(own -> own.status() == Health.Status.STARTING)
+                                .filter(health -> health.status() == Health.Status.STARTING)
                                 .isPresent();
                 read(container).ifPresent(reading -> {
                     next.put(container.id(), reading);

@@ -178,11 +178,11 @@ final class NetworkPlans {
 
     /// The subnets of a network that do not contain the given address.
     private static List<String> otherSubnets(String addressCidr, Id<Network> network, NetworkOrders orders) {
-        Cidr own = Cidr.of(addressCidr).network();
+        Cidr ofAddress = Cidr.of(addressCidr).network();
         return orders.overlays().stream()
                 .filter(overlay -> overlay.id().equals(network))
                 .flatMap(NetworkPlans::subnets)
-                .filter(subnet -> !subnet.isIpv6() && !subnet.equals(own))
+                .filter(subnet -> !subnet.isIpv6() && !subnet.equals(ofAddress))
                 .map(Cidr::toString)
                 .toList();
     }
@@ -191,10 +191,10 @@ final class NetworkPlans {
     static boolean reachesOutside(Assignment order, NetworkOrders orders) {
         return order.attachments().stream().allMatch(Task.Attachment::forRoutes)
                 || order.attachments().stream()
-                        .filter(own -> !own.forRoutes())
-                        .anyMatch(own -> orders.overlays().stream()
+                        .filter(attachment -> !attachment.forRoutes())
+                        .anyMatch(attachment -> orders.overlays().stream()
                                 .noneMatch(overlay ->
-                                        overlay.internal() && overlay.id().equals(own.network())));
+                                        overlay.internal() && overlay.id().equals(attachment.network())));
     }
 
     static TaskNetwork task(Assignment order, String hostname, NetworkOrders orders) {
@@ -237,16 +237,16 @@ final class NetworkPlans {
         if (check.isEmpty()) {
             return List.of();
         }
-        List<TaskNetwork.OwnName> own = new ArrayList<>();
+        List<TaskNetwork.OwnName> ownNames = new ArrayList<>();
         for (Task.Attachment attachment : order.attachments()) {
             if (orders.overlays().stream()
                     .anyMatch(overlay -> !overlay.ingress() && overlay.id().equals(attachment.network()))) {
                 Stream.concat(Stream.of(order.service().name()), attachment.aliases().stream())
-                        .forEach(name -> own.add(new TaskNetwork.OwnName(
+                        .forEach(name -> ownNames.add(new TaskNetwork.OwnName(
                                 attachment.network().value(), name, isCalled(name, check.get()))));
             }
         }
-        return own;
+        return ownNames;
     }
 
     /// Whether a command has `//NAME` or `NAME:PORT`. A name alone may be a program or a user, such as `postgres`.

@@ -52,9 +52,10 @@ record TaskFiles(Path directory) {
         if (content.isEmpty()) {
             return;
         }
-        Path own = Files.createDirectories(directory.resolve(order.task().value()));
-        Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwx--x--x"));
-        Path path = own.resolve("%d-%s".formatted(mounts.size(), id));
+        Path taskDirectory =
+                Files.createDirectories(directory.resolve(order.task().value()));
+        Files.setPosixFilePermissions(taskDirectory, PosixFilePermissions.fromString("rwx--x--x"));
+        Path path = taskDirectory.resolve("%d-%s".formatted(mounts.size(), id));
         FileTrees.delete(path);
         byte[] bytes = Base64.getDecoder().decode(content.get());
         Optional<PackedFiles> packed = PackedFiles.of(bytes);

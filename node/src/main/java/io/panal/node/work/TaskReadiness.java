@@ -79,7 +79,7 @@ final class TaskReadiness {
                 .forEach(taken::add);
         for (InetSocketAddress other : others(task, service, orders, exposed)) {
             // In the ingress network only nodes reach a task.
-            if (takesConnections(isInIngress(other, orders) ? NetworkNamespace.own() : namespace, other)) {
+            if (takesConnections(isInIngress(other, orders) ? NetworkNamespace.ofProcess() : namespace, other)) {
                 taken.add(other.getPort());
             }
         }

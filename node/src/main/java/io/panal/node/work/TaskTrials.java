@@ -97,7 +97,7 @@ public record TaskTrials(ContainerServices host, TaskWork.ImageSource images, Ta
                 boolean _ = host.containers().stop(id, Optional.empty(), GRACE);
                 for (MountPlan mount : host.containers()
                         .find(id)
-                        .map(own -> own.plan().mounts())
+                        .map(container -> container.plan().mounts())
                         .orElse(List.of())) {
                     if (mount instanceof MountPlan.Volume volume
                             && standIns.contains(volume.target())

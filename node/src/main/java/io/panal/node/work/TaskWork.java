@@ -304,7 +304,7 @@ public final class TaskWork implements AutoCloseable {
     private Assignment withHookImages(Assignment order) throws IOException, InterruptedException {
         Optional<Hooks> wanted = order.extensions().map(TaskExtensions::hooks);
         if (wanted.stream()
-                .flatMap(own -> own.preStart().stream())
+                .flatMap(declared -> declared.preStart().stream())
                 .allMatch(hook -> hook.image().isEmpty())) {
             return order;
         }
@@ -345,9 +345,9 @@ public final class TaskWork implements AutoCloseable {
                         order.subject(here.node()).name(),
                         owner,
                         image,
-                        attached.map(own ->
-                                new NetworkPlan.Joined(own.sandbox().namespace().toString())),
-                        attached.map(own -> NetworkPlans.names(hostname, own.sandbox())),
+                        attached.map(network -> new NetworkPlan.Joined(
+                                network.sandbox().namespace().toString())),
+                        attached.map(network -> NetworkPlans.names(hostname, network.sandbox())),
                         mounts));
         created.warnings()
                 .forEach(why -> LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), why)));

@@ -79,9 +79,9 @@ class ReloadableSettingsTest {
                 .isEqualTo(new LogDriverOptions("local", Map.of("max-size", "10m", "max-file", "2")));
         assertThat(defaults.log(new LogDriverOptions("json-file", Map.of())))
                 .isEqualTo(new LogDriverOptions("json-file", Map.of()));
-        ContainerLimits own =
+        ContainerLimits limits =
                 new ContainerLimits(0, 0, 0, 1 << 20, List.of(new ContainerLimits.Ulimit("nofile", 5, 5)));
-        assertThat(defaults.limits(own, true)).isEqualTo(own);
+        assertThat(defaults.limits(limits, true)).isEqualTo(limits);
         assertThat(defaults.limits(ContainerLimits.none(), false))
                 .isEqualTo(new ContainerLimits(
                         0, 0, 0, 128 << 20, List.of(new ContainerLimits.Ulimit("nofile", 1024, 4096))));

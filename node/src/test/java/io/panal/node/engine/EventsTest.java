@@ -37,10 +37,10 @@ class EventsTest extends OnOneEngine {
         for (String line : told.lines().toList()) {
             JsonNode event = Codec.JSON.parse(line.getBytes(StandardCharsets.UTF_8));
             JsonNode actor = event.path("Actor");
-            boolean own = actor.path("ID").asString("").equals(id)
+            boolean isOurs = actor.path("ID").asString("").equals(id)
                     || actor.path("Attributes").path("container").asString("").equals(id);
             // The image has a health check, whose result may arrive at any time.
-            if (own && !event.path("Action").asString("").startsWith("health_status")) {
+            if (isOurs && !event.path("Action").asString("").startsWith("health_status")) {
                 events.add(event);
             }
         }

@@ -97,7 +97,7 @@ class HostileWorkerTest {
     }
 
     static Stream<Arguments> forgeries() {
-        String own = "{\"Id\":\"" + CONTAINER + "\"";
+        String prefix = "{\"Id\":\"" + CONTAINER + "\"";
         return Stream.of(
                 arguments("a redirect", "POST exec", answer("307 Go", JSON + "Location: /marker\r\n", "{}")),
                 arguments("a page", "GET logs", answer("200 OK", "Content-Type: text/html\r\n", "marker")),
@@ -108,15 +108,15 @@ class HostileWorkerTest {
                 arguments("an upgrade of a log", "GET logs\r\nUpgrade: tcp", UPGRADED + "marker"),
                 arguments("a path as a command", "POST exec", answer("201 New", JSON, "{\"Id\":\"../marker\"}")),
                 arguments("another container", "GET json", answer("200 OK", JSON, "{\"Id\":\"marker\"}")),
-                arguments("a second id", "GET json", answer("200 OK", JSON, own + ",\"ID\":\"marker\"}")),
+                arguments("a second id", "GET json", answer("200 OK", JSON, prefix + ",\"ID\":\"marker\"}")),
                 arguments(
                         "many values",
                         "GET json",
-                        answer("200 OK", JSON, own + ",\"marker\":[" + "{},".repeat(200_000) + "1]}")),
+                        answer("200 OK", JSON, prefix + ",\"marker\":[" + "{},".repeat(200_000) + "1]}")),
                 arguments(
                         "a huge text",
                         "GET json",
-                        answer("200 OK", JSON, own + ",\"a\":\"" + "marker".repeat(1 << 20) + "\"}")),
+                        answer("200 OK", JSON, prefix + ",\"a\":\"" + "marker".repeat(1 << 20) + "\"}")),
                 arguments("a huge head", "GET top", answer("200 OK", JSON + "marker: 1\r\n".repeat(9000), "{}")),
                 arguments("no HTTP", "GET top", "marker\r\n\r\n"),
                 arguments("nothing", "GET top", ""));

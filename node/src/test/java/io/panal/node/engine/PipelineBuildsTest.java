@@ -309,11 +309,11 @@ class PipelineBuildsTest extends OnOneEngine {
 
             List<String> found = new ArrayList<>();
             for (JsonNode layer : manifest(name, "latest").path("layers")) {
-                Compression own = Compression.of(Arrays.copyOf(
+                Compression actual = Compression.of(Arrays.copyOf(
                         fetch(name, "blobs/" + layer.path("digest").asString()), 4));
                 assertThat(layer.path("mediaType").asString())
-                        .isEqualTo(types.equals("oci") ? own.mediaType() : MediaType.DOCKER_LAYER_GZIP);
-                found.add(own.name());
+                        .isEqualTo(types.equals("oci") ? actual.mediaType() : MediaType.DOCKER_LAYER_GZIP);
+                found.add(actual.name());
             }
             assertThat(String.join(" ", found)).isEqualTo(wanted);
             assertThat(manifest(name, "latest").path("mediaType").asString()).contains(types);

@@ -115,19 +115,19 @@ class AdmissionsTest {
 
     @Test
     void nobodyReturnsWithoutTheNodesKeyItsCertificateAndATokenOfItsRole() {
-        X509Certificate own = expired(authority, DEMOTED);
+        X509Certificate certificate = expired(authority, DEMOTED);
         X509Certificate foreign = expired(Authority.create(Instant.now()), DEMOTED);
         String token = tokens().worker();
 
         assertThat(List.of(
-                        rejoin(SigningRequest.newKey(), token, own),
-                        rejoin(key, "", own),
+                        rejoin(SigningRequest.newKey(), token, certificate),
+                        rejoin(key, "", certificate),
                         rejoin(key, token, foreign),
-                        rejoin(key, token, foreign, own),
+                        rejoin(key, token, foreign, certificate),
                         rejoin(key, token, foreign, authority.certificate()),
                         rejoin(key, token, expired(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
                 .hasOnlyElementsOfType(Verdict.Refused.class);
         enter(Membership.Phase.LEAVING);
-        assertThat(rejoin(key, token, own)).isInstanceOf(Verdict.Refused.class);
+        assertThat(rejoin(key, token, certificate)).isInstanceOf(Verdict.Refused.class);
     }
 }

@@ -36,7 +36,7 @@ final class Cfssl implements AutoCloseable {
             port = free.getLocalPort();
         }
         KeyPair key = SigningRequest.newKey();
-        var own = root.issue(
+        var issued = root.issue(
                 new SigningRequest(key.getPublic()),
                 new NodeName("localhost", NodeRole.WORKER, "ca"),
                 Instant.now(),
@@ -49,7 +49,7 @@ final class Cfssl implements AutoCloseable {
                 "config",
                 profiles,
                 "tls-cert",
-                Pem.text(List.of(own)),
+                Pem.text(List.of(issued)),
                 "tls-key",
                 Pem.text(key.getPrivate()),
                 "mutual-tls-ca",

@@ -78,14 +78,15 @@ class TaskReadinessTest {
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
             NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
             TaskReadiness readiness =
-                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port), _ -> false);
+                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(port), _ -> false);
             // A port on the loopback device alone is not reachable for others.
             assertThat(readiness.isAwaited()).isTrue();
 
             CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> await(readiness));
-            InetAddress own = InetAddress.getByName("0.0.0.0");
+            InetAddress wildcard = InetAddress.getByName("0.0.0.0");
             other.close();
-            try (ServerSocketChannel listening = ServerSocketChannel.open().bind(new InetSocketAddress(own, port))) {
+            try (ServerSocketChannel listening =
+                    ServerSocketChannel.open().bind(new InetSocketAddress(wildcard, port))) {
                 ready.get(30, TimeUnit.SECONDS);
                 assertThat(listening.isOpen()).isTrue();
                 assertThat(readiness.isAwaited()).isFalse();
@@ -100,7 +101,7 @@ class TaskReadinessTest {
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
             NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
             TaskReadiness readiness =
-                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port), _ -> false);
+                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(port), _ -> false);
             Thread waiting = Thread.ofPlatform().start(() -> await(readiness));
             waiting.interrupt();
             assertThat(waiting.join(Duration.ofSeconds(20))).isTrue();
@@ -114,7 +115,7 @@ class TaskReadinessTest {
             free = ((InetSocketAddress) passing.getLocalAddress()).getPort();
         }
         NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
-        assertThat(TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(free), _ -> false)
+        assertThat(TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(free), _ -> false)
                         .isAwaited())
                 .isFalse();
     }

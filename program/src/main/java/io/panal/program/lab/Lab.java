@@ -304,7 +304,7 @@ final class Lab {
             String _ = LabCommands.must(LabCommands.machine(site, words), "removing the machines");
         }
         new RegistryProcess(site).stop();
-        FileTrees.delete(site.own());
+        FileTrees.delete(site.directory());
         console.done(there.isEmpty() ? "there was no lab" : "%d machines removed".formatted(there.size()));
         return 0;
     }

@@ -107,7 +107,7 @@ record LabSite(Path home, Path storage, String cidr, List<String> options, boole
     }
 
     /// The directory that is removed with the lab.
-    Path own() {
+    Path directory() {
         return storage.resolveSibling(storage.getFileName() + "-lab");
     }
 }

@@ -71,8 +71,8 @@ record RegistryProcess(LabSite site) {
                     "another program uses %s, the address of the lab's registry: ss -ltnp shows which one"
                             .formatted(site.registry()));
         }
-        Files.createDirectories(site.own());
-        Path log = site.own().resolve("registry.log");
+        Files.createDirectories(site.directory());
+        Path log = site.directory().resolve("registry.log");
         List<String> line =
                 new ArrayList<>(List.of("setsid", site.home().resolve("panal").toString()));
         line.addAll(words());
@@ -128,7 +128,7 @@ record RegistryProcess(LabSite site) {
     }
 
     private String directory() {
-        return site.own().resolve("registry").toString();
+        return site.directory().resolve("registry").toString();
     }
 
     /// Finds the process by its command line, because an interrupted start has not stored its id. The address does

@@ -38,19 +38,19 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
             }
             return plain(address(arguments, usual));
         }
-        Optional<Tls> own = arguments.has("tlscert")
+        Optional<Tls> givenTls = arguments.has("tlscert")
                 ? Optional.of(new Tls(
                         Optional.empty(), Path.of(arguments.text("tlscert")), Path.of(arguments.text("tlskey"))))
                 : Optional.empty();
-        return of(address(arguments, usual), directory, own);
+        return of(address(arguments, usual), directory, givenTls);
     }
 
-    /// @param own the user's server certificate, instead of a self-signed one
-    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> own) throws IOException {
+    /// @param givenTls the user's server certificate, instead of a self-signed one
+    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> givenTls) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
             return plain(address);
         }
-        Tls tls = own.isPresent() ? own.orElseThrow() : certified(directory.resolve("tls"), address);
+        Tls tls = givenTls.isPresent() ? givenTls.orElseThrow() : certified(directory.resolve("tls"), address);
         return new PageAddress(address, new Guard(tokens(directory), true), Optional.of(tls));
     }
 

@@ -67,12 +67,12 @@ class GuideIT {
         if (!line.startsWith("docker ")) {
             return List.of(line);
         }
-        String own = line.replaceAll("\\bdocker (?!swarm-)", "panal ");
+        String command = line.replaceAll("\\bdocker (?!swarm-)", "panal ");
         if (REPEATABLE.matcher(line).matches()) {
-            return List.of(line, own);
+            return List.of(line, command);
         }
         isTurnOfDocker = !isTurnOfDocker;
-        return List.of(isTurnOfDocker ? line : own);
+        return List.of(isTurnOfDocker ? line : command);
     }
 
     /// Replaces the page's network and program by the test's own.

@@ -642,7 +642,7 @@ class HttpsIT {
                                     .formatted(place.host()))
                     .must();
             panal("route settings --accept-terms --directory %s --directory-ca %s"
-                            .formatted(pebble.url(), pebble.own()))
+                            .formatted(pebble.url(), pebble.certificate()))
                     .must();
             Eventually.holds("a validation", () -> pebble.count("Attempting to validate"), count -> count > 0);
             place.inside(leader, "pkill -KILL -x java").must();

@@ -53,10 +53,10 @@ class ImageIT {
 
     @Test
     void aTagPushedFromOneMachineRunsOnAnother() {
-        String own = cluster.image("own/tool") + ":2";
+        String image = cluster.image("own/tool") + ":2";
         place.docker("manager-2", "pull", cluster.image("busybox")).must();
-        place.docker("manager-2", "tag", cluster.image("busybox"), own).must();
-        assertThat(place.docker("manager-2", "push", own).must()).contains("digest: sha256:");
+        place.docker("manager-2", "tag", cluster.image("busybox"), image).must();
+        assertThat(place.docker("manager-2", "push", image).must()).contains("digest: sha256:");
         cluster.docker(
                         "service",
                         "create",
@@ -65,7 +65,7 @@ class ImageIT {
                         NAME,
                         "--constraint",
                         "node.hostname==worker-2",
-                        own,
+                        image,
                         "sleep",
                         "1000")
                 .must();

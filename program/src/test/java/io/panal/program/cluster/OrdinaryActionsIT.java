@@ -232,7 +232,7 @@ class OrdinaryActionsIT {
         Eventually.asserted(() -> {
             JsonObject task = running();
             JsonObject data = task.trees("Spec.ContainerSpec.Mounts").stream()
-                    .filter(own -> own.text("Target").startsWith(ABOVE))
+                    .filter(mount -> mount.text("Target").startsWith(ABOVE))
                     .findFirst()
                     .orElseThrow();
             List<String> now = List.of(data.text("Source"), data.text("Target"));

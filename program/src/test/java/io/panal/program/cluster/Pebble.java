@@ -59,7 +59,7 @@ final class Pebble implements AutoCloseable {
     }
 
     /// The certificate with which the directory itself answers.
-    Path own() {
+    Path certificate() {
         return directory.resolve("own.pem");
     }
 

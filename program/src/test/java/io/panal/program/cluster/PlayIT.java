@@ -104,11 +104,11 @@ class PlayIT {
 
     /// Runs the lessons on their own server, so that other tests do not see their session.
     private static List<DynamicTest> lessons() throws Exception {
-        Path own = Scratch.directory("play-");
-        try (PageServer server = serve(own)) {
+        Path directory = Scratch.directory("play-");
+        try (PageServer server = serve(directory)) {
             return server.tests(LESSONS).toList();
         } finally {
-            clear(own);
+            clear(directory);
         }
     }
 

@@ -111,12 +111,12 @@ class UsersIT {
 
     private HttpClient client(String user) throws IOException {
         Path keys = home.resolve("contexts/tls/%s/docker".formatted(Hashes.hex(user.isEmpty() ? "ana" : user)));
-        var own = new TlsContexts.CertifiedKey(
+        var clientKey = new TlsContexts.CertifiedKey(
                 Pem.certificates(keys.resolve("cert.pem")), Pem.key(Files.readString(keys.resolve("key.pem"))));
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(TlsContexts.of(
-                        user.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(List.of(own))),
+                        user.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(List.of(clientKey))),
                         TlsContexts.trusting(Pem.certificates(keys.resolve("ca.pem")))))
                 .build();
     }
@@ -157,7 +157,7 @@ class UsersIT {
                 .split(","));
         assertThat(routes)
                 .containsAll(Stream.of(Operation.values())
-                        .map(own -> own.method() + " " + own.pattern())
+                        .map(operation -> operation.method() + " " + operation.pattern())
                         .toList());
         String task = task();
         var softly = new SoftAssertions();

@@ -114,8 +114,8 @@ final class AcmeClient implements AutoCloseable {
             }
 
             @Override
-            public Connection connect(URI server, NetworkSettings network, HttpClient own) {
-                return new LimitedConnection(createHttpConnector(network, own));
+            public Connection connect(URI server, NetworkSettings network, HttpClient defaultClient) {
+                return new LimitedConnection(createHttpConnector(network, defaultClient));
             }
         });
         session.networkSettings().setTimeout(TIMEOUT);
@@ -202,7 +202,7 @@ final class AcmeClient implements AutoCloseable {
             if (!settings.email().isEmpty()) {
                 builder.addEmail(settings.email());
             }
-            binding.ifPresent(own -> builder.withKeyIdentifier(own.id(), own.key()));
+            binding.ifPresent(account -> builder.withKeyIdentifier(account.id(), account.key()));
             login = Optional.of(builder.createLogin(session));
         }
         return login.get();
@@ -238,7 +238,7 @@ final class AcmeClient implements AutoCloseable {
                 place.isPresent() ? "" : proof,
                 proof.isEmpty()
                         ? Optional.empty()
-                        : place.map(own -> new Certificate.TxtRecord(own.name(), proof, own.zone())));
+                        : place.map(record -> new Certificate.TxtRecord(record.name(), proof, record.zone())));
     }
 
     /// The record's value or the token; empty if the authority remembers an earlier proof.

@@ -39,9 +39,9 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
             DnsChallenges dns = DnsChallenges.of(view);
             Optional<Certificate.TxtRecord> place = dns.placeOf(host);
             if (present.order()
-                    .filter(own -> own.source().equals(job.source().key()))
-                    .filter(own -> own.record().isEmpty()
-                            || own.record()
+                    .filter(order -> order.source().equals(job.source().key()))
+                    .filter(order -> order.record().isEmpty()
+                            || order.record()
                                     .map(Certificate.TxtRecord::zone)
                                     .equals(place.map(Certificate.TxtRecord::zone)))
                     .isEmpty()) {

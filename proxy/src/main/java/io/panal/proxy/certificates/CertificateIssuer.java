@@ -138,7 +138,7 @@ public final class CertificateIssuer implements AutoCloseable {
         List<Certificate> put = new ArrayList<>();
         for (CertificatePlan.Job job : plan.obtain()) {
             if (put.size() < STORED_AT_ONCE && !(job.source() instanceof CertificateSource.Acme)) {
-                put.add(own(job, view, now));
+                put.add(supplied(job, view, now));
             }
         }
         List<Certificate> gone = plan.forget().stream().limit(STORED_AT_ONCE).toList();
@@ -147,7 +147,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    private static Certificate own(CertificatePlan.Job job, View view, Instant now) {
+    private static Certificate supplied(CertificatePlan.Job job, View view, Instant now) {
         String host = job.present().host();
         try {
             return job.present()

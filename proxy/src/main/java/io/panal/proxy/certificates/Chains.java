@@ -58,7 +58,7 @@ final class Chains {
         if (chain.isEmpty()) {
             throw new IOException("it has no certificate in PEM; " + OwnCertificates.BOTH);
         }
-        X509Certificate own = chain.getFirst();
+        X509Certificate leaf = chain.getFirst();
         if (!(key instanceof ECKey
                 || (key instanceof RSAKey rsa && rsa.getModulus().bitLength() >= RSA_BITS_MIN))) {
             throw new IOException(
@@ -67,7 +67,7 @@ final class Chains {
         if (!new Credentials(key, chain, List.of()).keyFits()) {
             throw new IOException("the key does not belong to the first certificate");
         }
-        List<String> names = names(own);
+        List<String> names = names(leaf);
         if (names.isEmpty()) {
             throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
         }
@@ -81,7 +81,7 @@ final class Chains {
                     .formatted(PEM_CHARACTERS_MAX));
         }
         return new Certificate.Issued(
-                source, pem, issuerOf(own), own.getNotAfter().toInstant(), Certificate.Renewal.NEVER);
+                source, pem, issuerOf(leaf), leaf.getNotAfter().toInstant(), Certificate.Renewal.NEVER);
     }
 
     /// Browsers read only the alternative names, and a certificate's subject may be empty.

@@ -68,7 +68,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
 
     private static <T> List<T> records(Optional<Message> answer, Class<T> type) {
         return answer.stream()
-                .flatMap(own -> own.getSection(Section.ANSWER).stream())
+                .flatMap(message -> message.getSection(Section.ANSWER).stream())
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
@@ -121,9 +121,9 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     /// too.
     static boolean lacks(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
         Optional<Message> answer = ask(resolver(server), Name.fromString(record.name()), Type.TXT)
-                .filter(own -> own.getHeader().getFlag(Flags.AA));
+                .filter(message -> message.getHeader().getFlag(Flags.AA));
         return answer.isPresent()
                 && records(answer, TXTRecord.class).stream()
-                        .noneMatch(own -> own.getStrings().contains(record.value()));
+                        .noneMatch(txt -> txt.getStrings().contains(record.value()));
     }
 }

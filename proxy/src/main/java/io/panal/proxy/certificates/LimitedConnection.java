@@ -31,7 +31,8 @@ final class LimitedConnection extends DefaultConnection {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the authority answered");
         }
-        if (lastResponse.headers().allValues("Content-Encoding").stream().anyMatch(own -> !own.equals("identity"))) {
+        if (lastResponse.headers().allValues("Content-Encoding").stream()
+                .anyMatch(encoding -> !encoding.equals("identity"))) {
             lastResponse.body().close();
             throw new ProtocolException("its answer is compressed, although Panal has not asked for that");
         }

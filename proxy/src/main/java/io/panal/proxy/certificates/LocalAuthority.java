@@ -112,13 +112,13 @@ final class LocalAuthority {
                         Extension.authorityKeyIdentifier,
                         false,
                         identifiers().createAuthorityKeyIdentifier(root.getPublicKey()));
-        X509Certificate own = signed(builder, key);
+        X509Certificate leaf = signed(builder, key);
         return new Certificate.Issued(
                 new CertificateSource.Local().key(),
-                Pem.text(List.of(own)) + Pem.text(keys.getPrivate()),
+                Pem.text(List.of(leaf)) + Pem.text(keys.getPrivate()),
                 "this swarm",
-                own.getNotAfter().toInstant(),
-                Chains.usualRenewal(own));
+                leaf.getNotAfter().toInstant(),
+                Chains.usualRenewal(leaf));
     }
 
     private static X509v3CertificateBuilder builder(

@@ -53,7 +53,7 @@ record NameCheck(String host, View view) {
         Map<Reply, InetAddress> replies = new EnumMap<>(Reply.class);
         Deadline end = Deadline.after(NODE_TIMEOUT);
         for (InetAddress address : addresses) {
-            boolean isNode = node(address).filter(own -> !own.isDown()).isPresent();
+            boolean isNode = node(address).filter(node -> !node.isDown()).isPresent();
             replies.putIfAbsent(
                     await(address, Certificate.Order.TEST_TOKEN, isNode ? end : Deadline.after(Duration.ZERO)),
                     address);
@@ -62,16 +62,16 @@ record NameCheck(String host, View view) {
             InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
             String shown = Cidr.shown(address);
             throw new IOException(node(address)
-                    .map(own -> "%s points to node %s (%s), but Panal does not answer on its port 80: run panal doctor"
-                            .formatted(host, own.hostname(), shown))
+                    .map(node -> "%s points to node %s (%s), but Panal does not answer on its port 80: run panal doctor"
+                            .formatted(host, node.hostname(), shown))
                     .orElse("%s points to %s, which is no node".formatted(host, shown)));
         }
     }
 
     private Optional<Node> node(InetAddress address) {
         return view.nodes().all().stream()
-                .filter(own -> own.senderAddresses().contains(Cidr.shown(address))
-                        || own.senderAddresses().contains(address.getHostAddress()))
+                .filter(node -> node.senderAddresses().contains(Cidr.shown(address))
+                        || node.senderAddresses().contains(address.getHostAddress()))
                 .findFirst();
     }
 

@@ -31,7 +31,7 @@ public final class OwnCertificates {
             default -> Optional.empty();
         };
         Optional<Secret> secret =
-                spec.flatMap(own -> Routes.secretOf(own, view)).flatMap(view::secretNamed);
+                spec.flatMap(service -> Routes.secretOf(service, view)).flatMap(view::secretNamed);
         try {
             for (String host : secret.isEmpty()
                     ? List.<String>of()

@@ -87,15 +87,16 @@ final class Haproxy {
         }
         files.create();
         refused.entrySet()
-                .removeIf(own -> !own.getValue().equals(wanted.certificates().get(own.getKey())));
+                .removeIf(certificate ->
+                        !certificate.getValue().equals(wanted.certificates().get(certificate.getKey())));
         while (true) {
             try {
                 return matchAll(wanted.withoutCertificates(refused.keySet()));
             } catch (HaproxyProcess.CertificateRefusedException failed) {
                 var certificate = wanted.certificates().entrySet().stream()
-                        .filter(own -> files.certificate(own.getKey()).endsWith(failed.file)
-                                && Files.exists(files.certificate(own.getKey()))
-                                && !refused.containsKey(own.getKey()))
+                        .filter(entry -> files.certificate(entry.getKey()).endsWith(failed.file)
+                                && Files.exists(files.certificate(entry.getKey()))
+                                && !refused.containsKey(entry.getKey()))
                         .findFirst()
                         .orElseThrow(() -> failed);
                 LOG.log(
@@ -202,7 +203,7 @@ final class Haproxy {
 
     /// Only the kernel knows the requests of former processes. An idle connection counts too, until it is closed.
     private static boolean isConnected(Layout.Server server) {
-        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.isConnectedTo(server.socketAddress());
         } catch (IOException _) {
             // The drain then takes its whole time.

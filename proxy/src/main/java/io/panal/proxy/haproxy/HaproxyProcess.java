@@ -70,12 +70,12 @@ final class HaproxyProcess {
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
                 .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
                 .findFirst());
-        current.ifPresent(
-                newest -> ours().stream().filter(own -> !own.equals(newest)).forEach(predecessors::add));
+        current.ifPresent(newest ->
+                ours().stream().filter(process -> !process.equals(newest)).forEach(predecessors::add));
     }
 
     boolean hasPredecessors() {
-        predecessors.removeIf(own -> !isOurs(own));
+        predecessors.removeIf(process -> !isOurs(process));
         return !predecessors.isEmpty();
     }
 
@@ -99,9 +99,9 @@ final class HaproxyProcess {
             isHung = false;
             return;
         }
-        Silence known = silence.filter(own -> own.used().equals(before)).orElse(begun);
+        Silence known = silence.filter(earlier -> earlier.used().equals(before)).orElse(begun);
         silence = Optional.of(known);
-        boolean isHeld = current.flatMap(own -> ProcessStatus.of((int) own.pid()))
+        boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)
                 .isPresent();
         // Without its socket it can never be changed again.
@@ -111,7 +111,7 @@ final class HaproxyProcess {
     }
 
     private Optional<Duration> used() {
-        return current.flatMap(own -> own.info().totalCpuDuration());
+        return current.flatMap(process -> process.info().totalCpuDuration());
     }
 
     /// A process that has ended has no command line, even before its parent has noticed.
@@ -218,7 +218,7 @@ final class HaproxyProcess {
         // A question that reaches the former process as it stops gets no answer.
         while (new HaproxySocket(files, Duration.ofSeconds(1))
                 .process()
-                .filter(own -> own.pid() == started.pid())
+                .filter(process -> process.pid() == started.pid())
                 .isEmpty()) {
             if (started.waitFor(LOOK_AGAIN)) {
                 String alerts = Files.readAllLines(files.messages(), StandardCharsets.ISO_8859_1).stream()

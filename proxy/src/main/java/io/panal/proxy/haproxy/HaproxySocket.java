@@ -179,10 +179,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     boolean isBusy(Layout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             String backend = protocol.backend(server.backend());
-            String own = backend + "," + HaproxyFiles.serverName(server.address()) + ",";
+            String prefix = backend + "," + HaproxyFiles.serverName(server.address()) + ",";
             if (ask("show stat %s 4 -1".formatted(backend))
                     .lines()
-                    .anyMatch(line -> line.startsWith(own) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {
+                    .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {
                 return true;
             }
         }

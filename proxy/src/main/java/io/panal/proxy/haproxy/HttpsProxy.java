@@ -180,7 +180,8 @@ public final class HttpsProxy implements AutoCloseable {
                 wanted = order.map(Order::sites).or(() -> wanted);
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isWanted() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
-                order.ifPresent(own -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), own.done())));
+                order.ifPresent(
+                        current -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), current.done())));
                 acknowledge();
                 tidy();
                 isSilent = isOpen && haproxy.isSilent();

@@ -79,11 +79,11 @@ final class PasswordChecker {
             return Optional.empty();
         }
         String name = new String(login, 0, colon, UTF_8);
-        Optional<String> own =
+        Optional<String> userLine =
                 users.stream().filter(line -> line.startsWith(name + ":")).findFirst();
         // An unknown name takes as long as a known one.
-        String line = own.orElse(users.getFirst());
-        return matches(password, line.substring(line.indexOf(':') + 1)) ? own.map(_ -> name) : Optional.empty();
+        String line = userLine.orElse(users.getFirst());
+        return matches(password, line.substring(line.indexOf(':') + 1)) ? userLine.map(_ -> name) : Optional.empty();
     }
 
     private static boolean matches(byte[] password, String hash) {

@@ -82,8 +82,8 @@ public final class RequestCounter {
     /// @throws IOException if HAProxy does not answer
     public Map<String, Integer> count(Set<Id<Service>> awake) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
-        waiting.values().removeIf(own -> own.forgotten().isOver());
-        waiting.forEach((target, own) -> counts.merge(Sites.service(target), own.count(), Integer::sum));
+        waiting.values().removeIf(queue -> queue.forgotten().isOver());
+        waiting.forEach((target, queue) -> counts.merge(Sites.service(target), queue.count(), Integer::sum));
         List<Layout.Backend> backends = layout.backends();
         List<Integer> numbers = IntStream.range(0, backends.size())
                 .filter(number -> !backends.get(number).servers().isEmpty()
@@ -108,7 +108,7 @@ public final class RequestCounter {
     /// Only the kernel knows the WebSockets of former processes. An idle connection counts too, until it is
     /// closed.
     private static int connections(Layout.Backend backend) throws IOException {
-        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()
                     .map(address -> new Layout.Server(0, address).socketAddress())
                     .toList());

@@ -22,9 +22,10 @@ record RuleLines(List<String> lines, boolean compresses) {
     /// @param services the ids of those in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
         Stream<String> outside = guarded.stream().map(key -> line("outside", List.of(key.toLowerCase(Locale.ROOT))));
-        Stream<String> own =
+        Stream<String> ofRoute =
                 route.rules().stream().map(rule -> line(rule, services)).filter(line -> !line.isEmpty());
-        return new RuleLines(Stream.concat(outside, own).toList(), route.rules().contains(new RouteRule.Compress()));
+        return new RuleLines(
+                Stream.concat(outside, ofRoute).toList(), route.rules().contains(new RouteRule.Compress()));
     }
 
     private static String line(RouteRule rule, Map<String, Id<Service>> services) {
@@ -32,14 +33,14 @@ record RuleLines(List<String> lines, boolean compresses) {
             case RouteRule.Allow(List<String> networks) -> line("allow", networks);
             case RouteRule.RateLimit(Duration interval, int burst) -> line("rate", List.of(interval.toNanos(), burst));
             case RouteRule.Redirect(String host, int status) -> line("redirect", List.of(host, status));
-            case RouteRule.Passwords own ->
+            case RouteRule.Passwords passwords ->
                 line(
                         "passwords",
                         List.of(
-                                digest(own.users()),
-                                own.realm(),
-                                own.userHeader(),
-                                PasswordChecker.costMicros(own.users())));
+                                digest(passwords.users()),
+                                passwords.realm(),
+                                passwords.userHeader(),
+                                PasswordChecker.costMicros(passwords.users())));
             case RouteRule.ForwardAuth auth ->
                 line("auth", fields(auth, Optional.ofNullable(services.get(auth.service()))));
             case RouteRule.StripPrefix(List<String> prefixes) -> line("strip", prefixes);

@@ -75,7 +75,7 @@ record Sites(
                     .forEach(key -> sites.routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false))));
             sites.servers.put(CLOSED, List.of());
         }
-        https.certificates().forEach(own -> sites.certificates.put(own.host(), own.pem()));
+        https.certificates().forEach(served -> sites.certificates.put(served.host(), served.pem()));
         Stream.concat(Stream.of(Certificate.Order.TEST_TOKEN), https.tokens().stream())
                 .forEach(token -> {
                     if (!(token + https.thumbprint()).matches("[\\w-]*")) {
@@ -91,7 +91,9 @@ record Sites(
         Map<String, List<Route>> guarded = new HashMap<>();
         Stream.concat(
                         closed.stream(),
-                        services.stream().flatMap(own -> own.routes().stream()).filter(Route::isGuarded))
+                        services.stream()
+                                .flatMap(service -> service.routes().stream())
+                                .filter(Route::isGuarded))
                 .filter(route -> !route.path().isEmpty())
                 .forEach(route -> Stream.of(route.host(), route.host().replaceFirst("^[^.]+", "*"))
                         .distinct()
@@ -102,11 +104,11 @@ record Sites(
 
     /// The keys of the guarded routes whose requests this one would get if their paths were spelt otherwise.
     private static List<String> guardedBeside(Route route, Map<String, List<Route>> guarded) {
-        String own = route.keys().getFirst().substring(route.host().length());
+        String path = route.keys().getFirst().substring(route.host().length());
         return guarded.getOrDefault(route.host(), List.of()).stream()
                 .filter(other -> !other.equals(route))
                 .flatMap(other -> other.keys().stream()
-                        .filter(key -> key.startsWith(own, other.host().length())))
+                        .filter(key -> key.startsWith(path, other.host().length())))
                 .toList();
     }
 
@@ -114,8 +116,8 @@ record Sites(
         addTarget(service, route.port(), task -> task.port(route));
         route.keys().forEach(key -> routes.put(key, new Site(target(service.id(), route.port()), rules)));
         for (RouteRule rule : route.rules()) {
-            if (rule instanceof RouteRule.Passwords own) {
-                passwords.put(RuleLines.digest(own.users()), own.users());
+            if (rule instanceof RouteRule.Passwords guard) {
+                passwords.put(RuleLines.digest(guard.users()), guard.users());
             }
         }
     }

@@ -53,7 +53,7 @@ final class TaskPorts {
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
                         new TaskPort(id(task), port),
-                        own -> listening.contains(own) ? Optional.empty() : why(task, port));
+                        taskPort -> listening.contains(taskPort) ? Optional.empty() : why(task, port));
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(why -> closed.putIfAbsent(route.name(), why));
                 }
@@ -71,7 +71,7 @@ final class TaskPorts {
 
     private static Stream<Route> asking(List<NetworkOrders.Balanced> all, String service, int port) {
         return all.stream()
-                .flatMap(own -> own.routes().stream())
+                .flatMap(balanced -> balanced.routes().stream())
                 .filter(route -> route.rules().stream()
                         .anyMatch(rule -> rule instanceof RouteRule.ForwardAuth auth
                                 && auth.service().equals(service)
@@ -90,7 +90,7 @@ final class TaskPorts {
             }
             String name = task.name().substring(0, task.name().lastIndexOf('.'));
             String shown = ports.stream()
-                    .filter(own -> own <= LAST_PORT_SHOWN)
+                    .filter(number -> number <= LAST_PORT_SHOWN)
                     .sorted()
                     .limit(PORTS_SHOWN_MAX)
                     .map(String::valueOf)

@@ -242,7 +242,7 @@ class DnsChallengesTest implements CertificateIssuer.Log {
             }
             case "GET /zones/z/dns_records?type=TXT&name=_acme-challenge.apps.example.net" -> {
                 return records.stream()
-                        .map(own -> Map.of("id", "r", "content", own.value()))
+                        .map(record -> Map.of("id", "r", "content", record.value()))
                         .toList();
             }
             case "POST /zones/z/dns_records" -> {

@@ -34,10 +34,10 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
         boolean exists = false;
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
             Repository repository = first.numbered(number);
-            Optional<List<Backup>> own = listed(repository, tag);
-            own.orElse(List.of()).forEach(backup -> all.add(new Found(repository, backup)));
-            gap = own.isEmpty() ? gap + 1 : 0;
-            exists |= own.isPresent();
+            Optional<List<Backup>> backups = listed(repository, tag);
+            backups.orElse(List.of()).forEach(backup -> all.add(new Found(repository, backup)));
+            gap = backups.isEmpty() ? gap + 1 : 0;
+            exists |= backups.isPresent();
         }
         if (!exists) {
             throw new IOException(first + " " + ResticFailure.MISSING.sentence());
@@ -68,16 +68,16 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
     Restic open(String tag, String author) throws IOException, InterruptedException {
         Optional<Repository> free = Optional.empty();
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
-            Optional<List<Backup>> own = listed(first.numbered(number), tag);
+            Optional<List<Backup>> backups = listed(first.numbered(number), tag);
             List<String> authors =
-                    own.orElse(List.of()).stream().map(Backup::author).toList();
+                    backups.orElse(List.of()).stream().map(Backup::author).toList();
             if (authors.contains(author)) {
                 return new Restic(first.numbered(number), setup);
             }
             free = free.isEmpty() && authors.stream().allMatch(String::isEmpty)
                     ? Optional.of(first.numbered(number))
                     : free;
-            gap = own.isEmpty() ? gap + 1 : 0;
+            gap = backups.isEmpty() ? gap + 1 : 0;
         }
         if (free.isEmpty()) {
             throw new IOException("%s has the backups of %d other swarms: delete those of former drills"

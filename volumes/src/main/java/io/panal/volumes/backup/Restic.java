@@ -46,7 +46,7 @@ public final class Restic implements Closeable {
 
     private final Repository repository;
     private final Setup setup;
-    private final Path own;
+    private final Path directory;
     private final List<String> options;
 
     /// @param program restic's name or path
@@ -84,11 +84,11 @@ public final class Restic implements Closeable {
     public Restic(Repository repository, Setup setup) throws IOException {
         this.repository = repository;
         this.setup = setup;
-        own = Files.createTempDirectory(Files.createDirectories(setup.secrets()), "");
+        directory = Files.createTempDirectory(Files.createDirectories(setup.secrets()), "");
         try {
-            options = repository.prepare(own);
+            options = repository.prepare(directory);
         } catch (IOException wrong) {
-            FileTrees.delete(own);
+            FileTrees.delete(directory);
             throw wrong;
         }
     }
@@ -221,7 +221,7 @@ public final class Restic implements Closeable {
     /// @param content may be called again
     String save(String name, Content content, List<String> tags) throws IOException, InterruptedException {
         return unlocked(() -> {
-            try (ResticProcess restic = start(saving(tags, "--stdin", "--stdin-filename", name), own)) {
+            try (ResticProcess restic = start(saving(tags, "--stdin", "--stdin-filename", name), directory)) {
                 restic.feed(content);
                 watch(restic);
                 return savedId(result(restic));
@@ -268,7 +268,7 @@ public final class Restic implements Closeable {
         } else {
             requireRoom(backup, target);
         }
-        try (ResticProcess restic = start(words, own)) {
+        try (ResticProcess restic = start(words, directory)) {
             watch(restic, progress);
             String _ = result(restic);
         }
@@ -294,14 +294,15 @@ public final class Restic implements Closeable {
                 "for file; do touch -r \"$file\" time && { fallocate -d \"$file\"; touch -r time \"$file\"; }; done";
         List<String> words = new ArrayList<>(List.of("find", tree.toString(), "-type", "f", "-size", "+1M"));
         words.addAll(List.of("!", "-perm", "/111", "-exec", "sh", "-c", script, "sh", "{}", "+"));
-        try (var find = new ResticProcess(words, Map.of(), own, ANSWER_BYTES)) {
+        try (var find = new ResticProcess(words, Map.of(), directory, ANSWER_BYTES)) {
             boolean _ = find.await(Duration.ofDays(1));
         }
     }
 
     /// Reads a snapshot's file into memory.
     byte[] read(Backup backup, String name) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(List.of("dump", "--no-lock", backup.id(), "/" + name), own, FILE_BYTES)) {
+        try (ResticProcess restic =
+                start(List.of("dump", "--no-lock", backup.id(), "/" + name), directory, FILE_BYTES)) {
             watch(restic);
             requireSuccess(restic);
             return restic.outputBytes();
@@ -354,7 +355,7 @@ public final class Restic implements Closeable {
     }
 
     private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(words, own)) {
+        try (ResticProcess restic = start(words, directory)) {
             while (!restic.await(LOOK)) {
                 refuseLasting(restic);
                 if (deadline.isOver()) {
@@ -366,7 +367,7 @@ public final class Restic implements Closeable {
     }
 
     private String runWatched(List<String> words) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(words, own)) {
+        try (ResticProcess restic = start(words, directory)) {
             watch(restic);
             return result(restic);
         }
@@ -424,7 +425,7 @@ public final class Restic implements Closeable {
     }
 
     private String sshErrors() throws IOException {
-        var log = new DurableFile(own.resolve(Repository.SSH_LOG));
+        var log = new DurableFile(directory.resolve(Repository.SSH_LOG));
         String said = log.read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
                 .orElse("");
@@ -449,6 +450,6 @@ public final class Restic implements Closeable {
 
     @Override
     public void close() throws IOException {
-        FileTrees.delete(own);
+        FileTrees.delete(directory);
     }
 }

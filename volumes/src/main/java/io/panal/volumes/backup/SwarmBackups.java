@@ -57,7 +57,7 @@ public final class SwarmBackups {
             List<Backup> present = images.isEmpty() ? List.of() : restic.list(IMAGES);
             for (Image image : images) {
                 tags.add(IMAGE + image.name());
-                if (present.stream().noneMatch(own -> own.tags().contains(IMAGE + image.name()))) {
+                if (present.stream().noneMatch(backup -> backup.tags().contains(IMAGE + image.name()))) {
                     String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGES, IMAGE + image.name()));
                 }
             }
@@ -68,7 +68,7 @@ public final class SwarmBackups {
                         .flatMap(state -> state.tags(IMAGE))
                         .collect(Collectors.toSet());
                 restic.forget(restic.list(IMAGES).stream()
-                        .filter(own -> own.tags(IMAGE).noneMatch(needed::contains))
+                        .filter(backup -> backup.tags(IMAGE).noneMatch(needed::contains))
                         .toList());
             }
             return saved;

@@ -27,8 +27,8 @@ final class BackupJobs {
     private record Run(Job job, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved) {
         boolean concerns(List<VolumeOrder> others) {
             return orders.stream()
-                    .anyMatch(own ->
-                            others.stream().anyMatch(other -> other.volume().equals(own.volume())));
+                    .anyMatch(order ->
+                            others.stream().anyMatch(other -> other.volume().equals(order.volume())));
         }
 
         Optional<VolumeReports.Report> report(VolumeOrder order) {
@@ -51,15 +51,16 @@ final class BackupJobs {
     List<VolumeReports.Report> follow(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
         Map<String, List<VolumeOrder>> wanted = new TreeMap<>();
         for (VolumeOrder order : orders) {
-            if (order.role() instanceof VolumeOrder.Own own) {
-                own.backup()
+            if (order.role() instanceof VolumeOrder.Own ownership) {
+                ownership
+                        .backup()
                         .map(VolumeOrder.Backup::run)
-                        .or(() -> own.check().map(VolumeOrder.Check::run))
+                        .or(() -> ownership.check().map(VolumeOrder.Check::run))
                         .ifPresent(id -> wanted.computeIfAbsent(id, _ -> new ArrayList<>())
                                 .add(order));
             }
         }
-        wanted.values().removeIf(own -> !own.stream().allMatch(isKept));
+        wanted.values().removeIf(jobOrders -> !jobOrders.stream().allMatch(isKept));
         runs.forEach((id, run) -> {
             if (!wanted.containsKey(id)) {
                 run.job().cancel();
@@ -69,13 +70,13 @@ final class BackupJobs {
                 .removeIf(each -> !wanted.containsKey(each.getKey())
                         && !each.getValue().job().isRunning());
         List<VolumeReports.Report> reports = new ArrayList<>();
-        wanted.forEach((id, own) -> {
+        wanted.forEach((id, jobOrders) -> {
             Run run = runs.get(id);
             if (run != null) {
-                own.forEach(order -> run.report(order).ifPresent(reports::add));
-            } else if (runs.values().stream().noneMatch(other -> other.concerns(own))) {
+                jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));
+            } else if (runs.values().stream().noneMatch(other -> other.concerns(jobOrders))) {
                 Map<String, VolumeReports.News> saved = new ConcurrentHashMap<>();
-                runs.put(id, new Run(new Job(id, _ -> run(id, own, saved), ended), own, saved));
+                runs.put(id, new Run(new Job(id, _ -> run(id, jobOrders, saved), ended), jobOrders, saved));
             }
         });
         return reports;
@@ -83,14 +84,15 @@ final class BackupJobs {
 
     private VolumeReports.News run(String id, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved)
             throws IOException, InterruptedException {
-        List<VolumeOrder.Check> checks =
-                orders.stream().flatMap(order -> own(order).check().stream()).toList();
+        List<VolumeOrder.Check> checks = orders.stream()
+                .flatMap(order -> ownership(order).check().stream())
+                .toList();
         if (checks.isEmpty()) {
             List<Saved> results = backups.backUp(orders.stream()
                     .map(order -> new VolumeBackups.Part(
                             copies.data(order.name()),
                             VolumeSettings.of(order.labels()),
-                            own(order).backup().orElseThrow()))
+                            ownership(order).backup().orElseThrow()))
                     .toList());
             for (int at = 0; at < orders.size(); at++) {
                 Saved result = results.get(at);
@@ -108,7 +110,7 @@ final class BackupJobs {
         return saved.values().iterator().next();
     }
 
-    private static VolumeOrder.Own own(VolumeOrder order) {
+    private static VolumeOrder.Own ownership(VolumeOrder order) {
         return (VolumeOrder.Own) order.role();
     }
 

@@ -117,7 +117,7 @@ public final class VolumeCopies {
     }
 
     Custody.Held held(VolumeOrder order) throws IOException {
-        String arrival = order.role() instanceof VolumeOrder.Own own ? own.arrival() : "";
+        String arrival = order.role() instanceof VolumeOrder.Own ownership ? ownership.arrival() : "";
         Volume.Content content = content(order.name());
         long epoch = claim(order.name())
                 .filter(claim -> claim.volume().equals(order.volume()))
@@ -315,7 +315,7 @@ public final class VolumeCopies {
     /// Deletes a volume that was moved away more than a day ago, unless somebody has put it to use.
     void expire(String name) throws IOException {
         Optional<Expiry> expiry = file(name, EXPIRY).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
-        if (expiry.filter(own -> own.name().equals(name) && own.at().isBefore(Instant.now()))
+        if (expiry.filter(due -> due.name().equals(name) && due.at().isBefore(Instant.now()))
                         .isPresent()
                 && users(name).isEmpty()) {
             host.remove(name);

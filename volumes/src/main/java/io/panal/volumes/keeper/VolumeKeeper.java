@@ -128,7 +128,7 @@ public final class VolumeKeeper implements AutoCloseable {
         Deadline end = Deadline.after(TASK_TIMEOUT);
         for (Assignment.Claim claim : claims) {
             String name = claim.name();
-            Round round = await(own -> !(own.owned().get(name) instanceof VolumeReports.Waiting), end);
+            Round round = await(latest -> !(latest.owned().get(name) instanceof VolumeReports.Waiting), end);
             switch (round.owned().get(name)) {
                 case VolumeReports.Kept _ -> {}
                 case VolumeReports.Waiting(String why) ->
@@ -178,7 +178,7 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
-        return order.role() instanceof VolumeOrder.Own own ? own.send() : Optional.empty();
+        return order.role() instanceof VolumeOrder.Own ownership ? ownership.send() : Optional.empty();
     }
 
     private void run(Consumer<VolumeReports> leader) {
@@ -224,7 +224,7 @@ public final class VolumeKeeper implements AutoCloseable {
         for (VolumeOrder order : present) {
             Optional<VolumeReports.News> news = follow(order);
             if (order.role() instanceof VolumeOrder.Own) {
-                news.ifPresent(own -> owned.put(order.name(), own));
+                news.ifPresent(latest -> owned.put(order.name(), latest));
             }
             Optional<Work> work = work(order, works);
             Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
@@ -326,11 +326,11 @@ public final class VolumeKeeper implements AutoCloseable {
             String name, Set<Id<Volume>> ordered, Consumer<VolumeReports.Report> unordered) {
         try {
             Optional<VolumeCopies.Claim> claim = copies.claim(name);
-            if (claim.filter(own -> ordered.contains(own.volume())).isPresent()) {
+            if (claim.filter(held -> ordered.contains(held.volume())).isPresent()) {
                 return Optional.empty();
             }
-            claim.ifPresent(own -> unordered.accept(
-                    new VolumeReports.Report(own.volume(), own.epoch(), new VolumeReports.Unordered())));
+            claim.ifPresent(held -> unordered.accept(
+                    new VolumeReports.Report(held.volume(), held.epoch(), new VolumeReports.Unordered())));
             return Optional.of(copies.content(name)).filter(content -> content != Volume.Content.NOTHING);
         } catch (IOException damaged) {
             // A task that needs it then comes here and shows the damage, instead of starting elsewhere without data.
@@ -345,8 +345,8 @@ public final class VolumeKeeper implements AutoCloseable {
                         .anyMatch(work ->
                                 copies.incoming(work.volume(), work.id()).equals(left))
                 || orders.get().stream().anyMatch(order -> switch (order.role()) {
-                    case VolumeOrder.Own own ->
-                        copies.incoming(order.volume(), own.arrival()).equals(left);
+                    case VolumeOrder.Own ownership ->
+                        copies.incoming(order.volume(), ownership.arrival()).equals(left);
                     case VolumeOrder.Receive receive ->
                         copies.incoming(order.volume(), receive.transfer()).equals(left);
                     case VolumeOrder.Hold _, VolumeOrder.Release _ -> false;
@@ -364,11 +364,11 @@ public final class VolumeKeeper implements AutoCloseable {
         return orders.get().stream()
                 .filter(order -> order.name().equals(name))
                 .flatMap(order -> switch (order.role()) {
-                    case VolumeOrder.Own own
-                    when !own.users().isEmpty() ->
-                        Stream.of("volume is in use - service " + String.join(", ", own.users()));
-                    case VolumeOrder.Own own ->
-                        own.send().stream().map(_ -> "volume is in use - it is moving to another node");
+                    case VolumeOrder.Own ownership
+                    when !ownership.users().isEmpty() ->
+                        Stream.of("volume is in use - service " + String.join(", ", ownership.users()));
+                    case VolumeOrder.Own ownership ->
+                        ownership.send().stream().map(_ -> "volume is in use - it is moving to another node");
                     case VolumeOrder.Hold _ ->
                         Stream.of("volume is in use - its new node has not confirmed its copy yet");
                     case VolumeOrder.Release _, VolumeOrder.Receive _ -> Stream.<String>empty();

@@ -107,9 +107,9 @@ final class FileReceiving {
             }
             Optional<FileHandle> found = tree.find(entry.path());
             if (found.isPresent()) {
-                try (FileHandle own = found.get()) {
-                    if (entry.path().isEmpty() || isUsable(entry, own)) {
-                        keep(entry, own);
+                try (FileHandle file = found.get()) {
+                    if (entry.path().isEmpty() || isUsable(entry, file)) {
+                        keep(entry, file);
                         return;
                     }
                 }
@@ -127,8 +127,8 @@ final class FileReceiving {
         private void create(Entry entry) throws IOException {
             tree.create(entry.path(), entry.isDirectory());
             if (isBtrfs) {
-                try (FileHandle own = tree.take(entry.path());
-                        OpenFile open = OpenFile.reading(own)) {
+                try (FileHandle file = tree.take(entry.path());
+                        OpenFile open = OpenFile.reading(file)) {
                     Btrfs.setInPlace(open, entry.isInPlace());
                 }
             }
@@ -148,54 +148,54 @@ final class FileReceiving {
             return entry.isRegular() && entry.sizeBytes() > Blocks.CHUNK_BYTES;
         }
 
-        private boolean isUsable(Entry entry, FileHandle own) throws IOException {
-            if (Entry.kindOf(own) != entry.kind()) {
+        private boolean isUsable(Entry entry, FileHandle file) throws IOException {
+            if (Entry.kindOf(file) != entry.kind()) {
                 return false;
             }
             if (entry.isDirectory()) {
                 return true;
             }
             // Two names that no longer share a file must not share a patch.
-            return linked.getOrDefault(own.inode().number(), entry.inode()) == entry.inode()
-                    && !(isBtrfs && entry.isInPlace() && !Tree.isInPlace(own))
+            return linked.getOrDefault(file.inode().number(), entry.inode()) == entry.inode()
+                    && !(isBtrfs && entry.isInPlace() && !Tree.isInPlace(file))
                     && (!isRepair
-                            || metadata(entry, own)
+                            || metadata(entry, file)
                                     .sum()
                                     .equals(entry.metadata().sum()));
         }
 
-        private void keep(Entry entry, FileHandle own) throws IOException {
+        private void keep(Entry entry, FileHandle file) throws IOException {
             if (entry.isDirectory() && isBtrfs) {
-                try (OpenFile open = OpenFile.reading(own)) {
+                try (OpenFile open = OpenFile.reading(file)) {
                     if (Btrfs.isInPlace(open) != entry.isInPlace()) {
                         Btrfs.setInPlace(open, entry.isInPlace());
                     }
                 }
             }
             if (entry.isDirectory() && isRepair) {
-                for (String name : metadata(entry, own).privileged().keySet()) {
-                    ExtendedAttributes.remove(own, name);
+                for (String name : metadata(entry, file).privileged().keySet()) {
+                    ExtendedAttributes.remove(file, name);
                 }
             }
-            boolean isShared = !entry.isDirectory() && own.inode().links() > 1;
-            if (isShared && linked.put(own.inode().number(), entry.inode()) != null) {
+            boolean isShared = !entry.isDirectory() && file.inode().links() > 1;
+            if (isShared && linked.put(file.inode().number(), entry.inode()) != null) {
                 return;
             }
             budget.spendBytes(isShared ? Tree.LINKED_BYTES : 0);
             if (isLarge(entry)) {
                 largeInodes.add(entry.inode());
             }
-            presentBytes += own.inode().allocatedBytes();
+            presentBytes += file.inode().allocatedBytes();
             if (entry.isRegular()
                     && (entry.content().isEmpty()
-                            || own.facts().sizeBytes() != entry.sizeBytes()
-                            || !entry.content().get().equals(sums.of(own)))) {
+                            || file.facts().sizeBytes() != entry.sizeBytes()
+                            || !entry.content().get().equals(sums.of(file)))) {
                 want(entry);
             }
         }
 
-        private static Entry.Metadata metadata(Entry entry, FileHandle own) throws IOException {
-            return Entry.Metadata.of(entry.path().getBytes(ISO_8859_1), own);
+        private static Entry.Metadata metadata(Entry entry, FileHandle file) throws IOException {
+            return Entry.Metadata.of(entry.path().getBytes(ISO_8859_1), file);
         }
     }
 
@@ -293,9 +293,9 @@ final class FileReceiving {
         String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);
         wire.out.writeUTF(failure);
         for (Entry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<Entry>of()) {
-            try (FileHandle own = tree.take(entry.path())) {
+            try (FileHandle file = tree.take(entry.path())) {
                 for (var each : entry.metadata().privileged().entrySet()) {
-                    ExtendedAttributes.set(own, each.getKey(), each.getValue());
+                    ExtendedAttributes.set(file, each.getKey(), each.getValue());
                 }
             }
         }
@@ -309,10 +309,10 @@ final class FileReceiving {
         for (String path : large) {
             Optional<FileHandle> found = tree.find(path);
             if (found.isPresent()) {
-                try (FileHandle own = found.get()) {
-                    sums.find(own)
+                try (FileHandle file = found.get()) {
+                    sums.find(file)
                             .ifPresent(sum ->
-                                    summed.add(new Summed(path, own.inode().number(), sum)));
+                                    summed.add(new Summed(path, file.inode().number(), sum)));
                 }
             }
         }
@@ -325,9 +325,9 @@ final class FileReceiving {
         for (Summed each : summed) {
             Optional<FileHandle> found = tree.find(each.path());
             if (found.isPresent()) {
-                try (FileHandle own = found.get()) {
-                    if (own.inode().number() == each.inode()) {
-                        sums.remember(own, each.sum());
+                try (FileHandle file = found.get()) {
+                    if (file.inode().number() == each.inode()) {
+                        sums.remember(file, each.sum());
                     }
                 }
             }

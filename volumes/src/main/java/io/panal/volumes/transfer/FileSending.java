@@ -70,8 +70,8 @@ final class FileSending implements AutoCloseable {
             }
         }
         Request.RSYNC.write(wire);
-        String own = Rsync.sending(pass, root, tree).attempt(wire, _ -> {});
-        String failure = (own + " " + Wire.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
+        String localFailure = Rsync.sending(pass, root, tree).attempt(wire, _ -> {});
+        String failure = (localFailure + " " + Wire.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
         // rsync can break off when files change under it; the next round goes on from there.
         failures = failure.isEmpty() ? 0 : failures + 1;
         if (failures > (pass == Pass.FIRST ? FORGIVEN_FAILURES : 0)) {
@@ -102,9 +102,9 @@ final class FileSending implements AutoCloseable {
         Request.SKIP.write(wire);
         wire.out.writeBoolean(!earlier.byPath().isEmpty());
         wire.out.flush();
-        SettledTrees own = earlier.unchanged(new Tree(tree.top()));
-        tree = new Tree(tree.top(), own.equalIn(SettledTrees.read(wire.in)));
-        own.only(tree.skipped()).write(wire.out);
+        SettledTrees unchanged = earlier.unchanged(new Tree(tree.top()));
+        tree = new Tree(tree.top(), unchanged.equalIn(SettledTrees.read(wire.in)));
+        unchanged.only(tree.skipped()).write(wire.out);
     }
 
     /// The sum of what is not left out.
@@ -274,8 +274,8 @@ final class FileSending implements AutoCloseable {
     /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
     private int change(int index, Sum[] window, int first) {
         Sum theirs = window.length == 0 ? Sum.ZERO : window[first + index];
-        Sum own = Sum.at(blocks.sums, index);
-        return own.equals(theirs) ? FileReceiving.END : own.equals(Sum.ZERO) ? FileReceiving.HOLE : FileReceiving.DATA;
+        Sum sum = Sum.at(blocks.sums, index);
+        return sum.equals(theirs) ? FileReceiving.END : sum.equals(Sum.ZERO) ? FileReceiving.HOLE : FileReceiving.DATA;
     }
 
     @Override

@@ -85,13 +85,13 @@ record SettledTrees(Map<String, Sums> byPath) {
         tree.walk(
                 (path, file) -> {
                     // A file's other names may be outside the directory.
-                    Optional<Sum> own =
+                    Optional<Sum> sum =
                             !file.facts().isDirectory() && file.inode().links() > 1
                                     ? Optional.empty()
                                     : reading.of(path, file);
-                    add(path, file.inode(), own, open, found);
+                    add(path, file.inode(), sum, open, found);
                     if (file.facts().isDirectory()) {
-                        open.push(new Open(path, version(file.inode()), own.isPresent()));
+                        open.push(new Open(path, version(file.inode()), sum.isPresent()));
                     }
                 },
                 isOnlyForVersions ? Optional.of(files) : Optional.empty());
@@ -144,7 +144,7 @@ record SettledTrees(Map<String, Sums> byPath) {
         Map<String, Sums> still = new HashMap<>(byPath);
         still.entrySet()
                 .removeIf(each -> Optional.ofNullable(now.get(each.getKey()))
-                        .filter(own -> own.version().equals(each.getValue().version()))
+                        .filter(sums -> sums.version().equals(each.getValue().version()))
                         .isEmpty());
         return new SettledTrees(still);
     }

@@ -88,8 +88,8 @@ record Tree(Path top, Set<String> skipped) {
         var budget = new ListBudget();
         Sum[] total = {Sum.ZERO};
         walk((path, file) -> {
-            Sum own = sumOf(path, file, contents);
-            total[0] = total[0].plus(own);
+            Sum sum = sumOf(path, file, contents);
+            total[0] = total[0].plus(sum);
             if (!file.facts().isDirectory() && file.inode().links() > 1) {
                 budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
                 linked.merge(

@@ -127,13 +127,13 @@ public final class VolumeReceiver {
 
     private void skip() throws IOException {
         Optional<byte[]> noted = wire.in.readBoolean() ? settled().load() : Optional.empty();
-        SettledTrees own = noted.isEmpty()
+        SettledTrees settled = noted.isEmpty()
                 ? SettledTrees.NONE
                 : SettledTrees.read(new DataInputStream(new ByteArrayInputStream(noted.get())))
                         .unchanged(new Tree(tree.top()));
-        own.write(wire.out);
+        settled.write(wire.out);
         wire.out.flush();
-        tree = new Tree(tree.top(), own.equalIn(SettledTrees.read(wire.in)));
+        tree = new Tree(tree.top(), settled.equalIn(SettledTrees.read(wire.in)));
     }
 
     private DurableFile settled() {

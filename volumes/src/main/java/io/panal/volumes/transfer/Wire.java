@@ -108,7 +108,7 @@ final class Wire {
                 case null -> {}
                 case RuntimeException bug -> throw bug;
                 case Error bug -> throw bug;
-                case IOException own -> throw own;
+                case IOException io -> throw io;
                 case Throwable other -> throw new IOException("the copy was interrupted", other);
             }
         } finally {

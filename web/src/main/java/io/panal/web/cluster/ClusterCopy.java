@@ -33,8 +33,9 @@ final class ClusterCopy {
 
     /// As of the last sighting.
     boolean isCrashing(String service) {
-        Drawn own = drawn.get(service);
-        return own != null && own.service().path("condition").asString().equals(ServiceCondition.CRASHING.word());
+        Drawn drawing = drawn.get(service);
+        return drawing != null
+                && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.word());
     }
 
     /// @return the services that were not known before
@@ -70,8 +71,9 @@ final class ClusterCopy {
         Set<String> covered = covered(question, tasks.keySet());
         covered.addAll(listed.keySet());
         for (String service : covered) {
-            List<ListedTask> own = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
-            if (!own.equals(own.isEmpty() ? tasks.remove(service) : tasks.put(service, own))) {
+            List<ListedTask> serviceTasks = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
+            if (!serviceTasks.equals(
+                    serviceTasks.isEmpty() ? tasks.remove(service) : tasks.put(service, serviceTasks))) {
                 drawn.remove(service);
             }
         }
@@ -123,10 +125,10 @@ final class ClusterCopy {
         Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         services.forEach((id, service) -> {
-            Drawn own = drawn.computeIfAbsent(id, _ -> draw(service, tasks.getOrDefault(id, List.of()), now));
-            allServices.put(id, own.service());
-            allTasks.putAll(own.tasks());
-            failures.putAll(own.failures());
+            Drawn drawing = drawn.computeIfAbsent(id, _ -> draw(service, tasks.getOrDefault(id, List.of()), now));
+            allServices.put(id, drawing.service());
+            allTasks.putAll(drawing.tasks());
+            failures.putAll(drawing.failures());
         });
         var parts = Map.of(
                 PicturePart.NODES, nodes,
@@ -136,12 +138,14 @@ final class ClusterCopy {
         return new Sighting(new Picture(parts, Optional.empty()), failures);
     }
 
-    private Drawn draw(JsonObject service, List<ListedTask> own, Instant now) {
+    private Drawn draw(JsonObject service, List<ListedTask> serviceTasks, Instant now) {
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
-        own.stream().filter(ListedTask::hasFailed).forEach(task -> failures.put(task.id(), Drawing.task(task, down)));
+        serviceTasks.stream()
+                .filter(ListedTask::hasFailed)
+                .forEach(task -> failures.put(task.id(), Drawing.task(task, down)));
         return new Drawn(
-                Drawing.service(service, new ServiceHealth(service, own, down, now), networks),
-                Drawing.tasks(service, own, down),
+                Drawing.service(service, new ServiceHealth(service, serviceTasks, down, now), networks),
+                Drawing.tasks(service, serviceTasks, down),
                 failures);
     }
 }

@@ -17,8 +17,9 @@ import java.util.List;
 public record OwnRights(String user, boolean admin, List<String> deploy) {
     public static OwnRights read(DaemonAddress manager) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonObject own = engine.get(Operation.SYSTEM_WHOAMI);
-            return new OwnRights(own.text("Name"), own.isTrue("Rights.Admin"), own.texts("Rights.Deploy"));
+            JsonObject identity = engine.get(Operation.SYSTEM_WHOAMI);
+            return new OwnRights(
+                    identity.text("Name"), identity.isTrue("Rights.Admin"), identity.texts("Rights.Deploy"));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return new OwnRights("", true, List.of());

@@ -28,8 +28,9 @@ public record Guard(Tokens tokens, boolean isTls) {
     /// @throws HttpRefusal 403 if another site's page causes the request
     public void check(Exchange exchange) throws HttpRefusal {
         Optional<String> origin = exchange.header("Origin");
-        String own = (isTls ? "https://" : "http://") + exchange.header("Host").orElse("");
-        if (origin.isPresent() && !origin.orElseThrow().equals(own)) {
+        String ownOrigin =
+                (isTls ? "https://" : "http://") + exchange.header("Host").orElse("");
+        if (origin.isPresent() && !origin.orElseThrow().equals(ownOrigin)) {
             throw new HttpRefusal(403, "pages of %s may not use this server".formatted(origin.orElseThrow()));
         }
         if (!isTls && !isLocalName(exchange)) {

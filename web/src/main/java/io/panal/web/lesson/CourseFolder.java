@@ -55,15 +55,15 @@ record CourseFolder(Path root, Path folder) {
         Map<String, String> texts = new TreeMap<>();
         texts.put(LocalizedText.COMMON, text(name));
         Path file = file(name);
-        String own = file.getFileName().toString();
-        int dot = own.lastIndexOf('.') < 0 ? own.length() : own.lastIndexOf('.');
-        String before = own.substring(0, dot) + ".";
-        String after = own.substring(dot);
-        String folderOfName = name.substring(0, name.length() - own.length());
+        String fileName = file.getFileName().toString();
+        int dot = fileName.lastIndexOf('.') < 0 ? fileName.length() : fileName.lastIndexOf('.');
+        String before = fileName.substring(0, dot) + ".";
+        String after = fileName.substring(dot);
+        String folderOfName = name.substring(0, name.length() - fileName.length());
         try (Stream<Path> beside = Files.list(file.resolveSibling("."))) {
             for (Path each : beside.toList()) {
                 String other = each.getFileName().toString();
-                if (other.startsWith(before) && other.endsWith(after) && other.length() > own.length()) {
+                if (other.startsWith(before) && other.endsWith(after) && other.length() > fileName.length()) {
                     String language = other.substring(before.length(), other.length() - after.length());
                     if (LANGUAGE.matcher(language).matches()) {
                         texts.put(language, text(folderOfName + other));

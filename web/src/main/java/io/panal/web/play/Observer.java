@@ -77,11 +77,11 @@ final class Observer {
             var asked = new TreeMap<String, Future<Set<Integer>>>();
             running.forEach(name -> asked.put(name.text(), scope.submit(() -> published(name))));
             for (var answer : asked.entrySet()) {
-                Set<Integer> own = answer.getValue().get();
+                Set<Integer> ofMachine = answer.getValue().get();
                 if (roles.containsKey(answer.getKey())) {
-                    own.addAll(shared);
+                    ofMachine.addAll(shared);
                 }
-                ports.put(answer.getKey(), List.copyOf(own));
+                ports.put(answer.getKey(), List.copyOf(ofMachine));
             }
         } catch (ExecutionException broken) {
             throw new IllegalStateException("could not check a machine", broken.getCause());

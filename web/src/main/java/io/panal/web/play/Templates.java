@@ -39,8 +39,8 @@ public final class Templates {
 
     /// A template in the list.
     ///
-    /// @param own whether it is a file that can be removed
-    public record Listed(SessionTemplate template, boolean own) {}
+    /// @param isCustom whether it is a file that can be removed
+    public record Listed(SessionTemplate template, boolean isCustom) {}
 
     /// All templates, in the order of their display.
     public List<Listed> all() throws IOException {
@@ -53,7 +53,7 @@ public final class Templates {
                 for (Path file : files.filter(each -> each.toString().endsWith(".yaml"))
                         .sorted()
                         .toList()) {
-                    own(file).ifPresent(template -> all.add(new Listed(template, true)));
+                    custom(file).ifPresent(template -> all.add(new Listed(template, true)));
                 }
             }
         }
@@ -61,7 +61,7 @@ public final class Templates {
     }
 
     /// An invalid template does not hide the others.
-    private static Optional<SessionTemplate> own(Path file) {
+    private static Optional<SessionTemplate> custom(Path file) {
         try {
             SessionTemplate template = parse(Files.readString(file)).checked(Integer.MAX_VALUE);
             if (file.endsWith(template.name() + ".yaml")) {
@@ -143,7 +143,7 @@ public final class Templates {
     /// @throws HttpRefusal 404 if there is no own template with this name
     public void remove(String name) throws IOException {
         boolean isOwn = all().stream()
-                .anyMatch(each -> each.own() && each.template().name().equals(name));
+                .anyMatch(each -> each.isCustom() && each.template().name().equals(name));
         if (!isOwn) {
             throw new HttpRefusal(404, "you have no template called \"%s\"".formatted(name));
         }

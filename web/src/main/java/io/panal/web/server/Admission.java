@@ -32,15 +32,15 @@ final class Admission {
         if (locked.isPresent() && !locked.orElseThrow().contains(student.id())) {
             throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
         }
-        List<String> own = sessionNames(student);
+        List<String> names = sessionNames(student);
         int most = playground.allowance().sessions();
-        if (own.size() >= most) {
+        if (names.size() >= most) {
             throw new HttpRefusal(
                     429, "you have as many sessions as a student may have (%d): close one".formatted(most));
         }
-        String free = IntStream.rangeClosed(1, own.size() + 1)
+        String free = IntStream.rangeClosed(1, names.size() + 1)
                 .mapToObj(number -> number == 1 ? student.name() : "%s (%d)".formatted(student.name(), number))
-                .filter(each -> !own.contains(each))
+                .filter(each -> !names.contains(each))
                 .findFirst()
                 .orElseThrow();
         return playground.add(name.isEmpty() ? free : name, Optional.of(student));

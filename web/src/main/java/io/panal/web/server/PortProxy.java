@@ -79,8 +79,8 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
 
     /// Browsers let the page of another port read from a websocket, and send this port's cookie with it.
     private static boolean isForeignSocket(MessageHead request) {
-        String own = "http://" + String.join("", request.values("Host"));
-        return isUpgrade(request) && !request.values("Origin").stream().allMatch(own::equals);
+        String ownOrigin = "http://" + String.join("", request.values("Host"));
+        return isUpgrade(request) && !request.values("Origin").stream().allMatch(ownOrigin::equals);
     }
 
     private static boolean isSame(String shown, String known) {
@@ -102,8 +102,8 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
     }
 
     private static MessageHead forApplication(MessageHead request) {
-        List<String> own = withoutPasses(cookies(request));
-        return request.with("Cookie", own.isEmpty() ? own : List.of(String.join("; ", own)))
+        List<String> kept = withoutPasses(cookies(request));
+        return request.with("Cookie", kept.isEmpty() ? kept : List.of(String.join("; ", kept)))
                 .with("Connection", isUpgrade(request) ? "Upgrade" : "close");
     }
 

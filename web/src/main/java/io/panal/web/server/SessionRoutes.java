@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.panal.core.codec.Release;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -60,7 +61,12 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
                         "local", gate.isLocal(call)));
     }
 
-    private record TemplateView(String name, Map<String, String> title, int machines, long managers, boolean own) {
+    private record TemplateView(
+            String name,
+            Map<String, String> title,
+            int machines,
+            long managers,
+            @JsonProperty("own") boolean isCustom) {
         static TemplateView of(Templates.Listed listed) {
             SessionTemplate template = listed.template();
             return new TemplateView(
@@ -70,7 +76,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
                     template.machines().stream()
                             .filter(each -> each.role().equals("manager"))
                             .count(),
-                    listed.own());
+                    listed.isCustom());
         }
     }
 

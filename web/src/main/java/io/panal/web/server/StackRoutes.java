@@ -166,11 +166,11 @@ final class StackRoutes implements RouteGroup {
 
     private synchronized void begin(Stack stack, Deployment deployment) {
         forget(stack);
-        List<Stack> own = deployments.keySet().stream()
+        List<Stack> stacks = deployments.keySet().stream()
                 .filter(other -> other.session().equals(stack.session()))
                 .toList();
-        if (own.size() >= MOST_OF_A_CLUSTER) {
-            forget(own.getFirst());
+        if (stacks.size() >= MOST_OF_A_CLUSTER) {
+            forget(stacks.getFirst());
         } else if (deployments.size() >= MOST) {
             forget(deployments.sequencedKeySet().getFirst());
         }

@@ -81,7 +81,7 @@ public final class Allocator {
         List<Service.VirtualIp> vips = new ArrayList<>();
         for (Id<Network> network : Attachments.hasVirtualIps(spec) ? networks : List.<Id<Network>>of()) {
             Optional<Service.VirtualIp> vip = service.endpoint().virtualIps().stream()
-                    .filter(own -> own.networkId().equals(network))
+                    .filter(held -> held.networkId().equals(network))
                     .findFirst()
                     .or(() -> address(network).map(address -> new Service.VirtualIp(network, address)));
             vip.ifPresentOrElse(vips::add, () -> plan.askAt(turn.now().plus(RETRY)));
@@ -142,23 +142,23 @@ public final class Allocator {
                 given.add(new Task.Attachment(id, List.of(), List.of()));
                 continue;
             }
-            Optional<List<String>> own = addresses.giveAll(id);
-            if (own.isEmpty()) {
+            Optional<List<String>> leased = addresses.giveAll(id);
+            if (leased.isEmpty()) {
                 return task.waitingBecause(Reason.OTHER, full(network), turn.now());
             }
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             boolean forRoutes = network.spec().ingress()
                     && service.get().spec().ingressPorts().isEmpty();
-            given.add(new Task.Attachment(id, usable(own.get(), disablesIpv6), aliases, forRoutes));
+            given.add(new Task.Attachment(id, usable(leased.get(), disablesIpv6), aliases, forRoutes));
         }
         return task.allocated(given, turn.now());
     }
 
     /// The addresses that a container gets of those that are its own.
     ///
-    /// @param own IPv4 first
-    public static List<String> usable(List<String> own, boolean disablesIpv6) {
-        return disablesIpv6 ? List.of(own.getFirst()) : own;
+    /// @param given IPv4 first
+    public static List<String> usable(List<String> given, boolean disablesIpv6) {
+        return disablesIpv6 ? List.of(given.getFirst()) : given;
     }
 
     /// The message that a network has no free address, with numbers.
@@ -207,7 +207,7 @@ public final class Allocator {
     private void node(Node node, Optional<Id<Network>> ingress) {
         List<Task.Attachment> given = ingress.stream()
                 .flatMap(id -> node.attachments().stream()
-                        .filter(own -> own.network().equals(id))
+                        .filter(attachment -> attachment.network().equals(id))
                         .findFirst()
                         .or(() ->
                                 addresses.give(id).map(address -> new Task.Attachment(id, List.of(address), List.of())))

@@ -119,7 +119,7 @@ public final class Pools {
             if (!wanted.isEmpty()) {
                 taken.put(Integer.parseInt(wanted), network);
             }
-            network.allocation().ifPresent(own -> taken.put(own.vxlanId(), network));
+            network.allocation().ifPresent(allocation -> taken.put(allocation.vxlanId(), network));
         }
         return taken;
     }

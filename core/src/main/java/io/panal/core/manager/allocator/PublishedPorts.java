@@ -35,7 +35,7 @@ public final class PublishedPorts {
 
     private static Optional<Integer> given(Service service, PortConfig wanted, List<PortConfig> used) {
         return service.endpoint().ports().stream()
-                .filter(own -> own.publishedAt(0).equals(wanted) && !used.contains(own) && !isNamed(service, own))
+                .filter(port -> port.publishedAt(0).equals(wanted) && !used.contains(port) && !isNamed(service, port))
                 .map(PortConfig::publishedPort)
                 .findFirst();
     }
@@ -51,7 +51,7 @@ public final class PublishedPorts {
         for (int port = FIRST; port <= LAST; port++) {
             int candidate = port;
             boolean isUsed =
-                    used.stream().anyMatch(own -> own.protocol() == protocol && own.publishedPort() == candidate);
+                    used.stream().anyMatch(taken -> taken.protocol() == protocol && taken.publishedPort() == candidate);
             if (!isUsed && view.servicesAt(protocol, port).isEmpty()) {
                 return port;
             }
@@ -66,7 +66,9 @@ public final class PublishedPorts {
     public static boolean isRegistrys(View view, PortConfig wanted) {
         return wanted.publishedPort() == REGISTRY.publishedPort()
                 && wanted.protocol() == REGISTRY.protocol()
-                && view.cluster().flatMap(own -> own.spec().registryKeeper()).isPresent();
+                && view.cluster()
+                        .flatMap(cluster -> cluster.spec().registryKeeper())
+                        .isPresent();
     }
 
     /// The service that uses the port of the swarm's own registry.
@@ -92,9 +94,9 @@ public final class PublishedPorts {
 
     private static Optional<Holder> conflict(Stream<Service> services, PortConfig wanted) {
         for (Service service : services.toList()) {
-            List<PortConfig> own = new ArrayList<>(service.spec().ports());
-            own.addAll(service.endpoint().ports());
-            for (PortConfig port : own) {
+            List<PortConfig> ports = new ArrayList<>(service.spec().ports());
+            ports.addAll(service.endpoint().ports());
+            for (PortConfig port : ports) {
                 if (port.excludes(wanted)) {
                     return Optional.of(new Holder(service, port.publishMode()));
                 }

@@ -135,7 +135,7 @@ public final class ClusterControl {
     public static void endRotation(Turn turn) {
         Optional<Cluster> cluster = turn.view().cluster();
         Optional<Cluster.Rotation> rotation =
-                cluster.flatMap(own -> own.authority().rotation());
+                cluster.flatMap(stored -> stored.authority().rotation());
         if (cluster.isEmpty() || rotation.isEmpty()) {
             return;
         }

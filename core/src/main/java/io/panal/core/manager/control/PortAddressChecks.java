@@ -15,7 +15,7 @@ final class PortAddressChecks {
     static Optional<String> refusal(ServiceSpec former, ServiceSpec next) {
         return former.ports().stream()
                 .filter(port -> !port.address().isEmpty()
-                        && next.ports().stream().anyMatch(own -> opens(own, port, former, next)))
+                        && next.ports().stream().anyMatch(published -> opens(published, port, former, next)))
                 .findFirst()
                 .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
                                 + " the address, use `panal stack deploy` or `panal service update`; to open the port,"

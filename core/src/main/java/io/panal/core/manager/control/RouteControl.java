@@ -123,8 +123,8 @@ final class RouteControl {
                 .findFirst();
     }
 
-    private static Optional<String> tooMany(int own, Id<Service> self, View view) {
-        int all = own
+    private static Optional<String> tooMany(int routes, Id<Service> self, View view) {
+        int all = routes
                 + others(view.servicesClaimingRoutes(), self)
                         .mapToInt(other -> Routes.of(other.spec(), view).size())
                         .sum();
@@ -205,7 +205,7 @@ final class RouteControl {
                 .filter(service -> specs(service)
                         .flatMap(spec -> Settings.SERVICE_SECRETS.stream()
                                 .flatMap(label -> Routes.secret(label, spec, view).stream()))
-                        .anyMatch(own -> own.id().equals(secret)));
+                        .anyMatch(used -> used.id().equals(secret)));
     }
 
     static Answer create(Command.CreateIssuer command, Turn turn) {
@@ -231,7 +231,7 @@ final class RouteControl {
         }
         for (Certificate next : command.put()) {
             turn.put(next);
-            turn.weigh(next.issued().map(own -> own.pem().length()).orElse(0));
+            turn.weigh(next.issued().map(issued -> issued.pem().length()).orElse(0));
         }
         command.gone().forEach(former -> turn.delete(Kind.CERTIFICATE, former.id()));
         return Answers.done(Issuer.ID);

@@ -137,7 +137,9 @@ final class ScaleChecks {
             return Optional.empty();
         }
         boolean isUnnamed = asked.replicas() == 1
-                && stored.deployment().filter(own -> !own.id().isEmpty()).isPresent();
+                && stored.deployment()
+                        .filter(deployment -> !deployment.id().isEmpty())
+                        .isPresent();
         return asked.replicas() == stored.spec().replicas() || isUnnamed
                 ? Optional.empty()
                 : Optional.of(

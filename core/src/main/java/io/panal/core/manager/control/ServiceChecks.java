@@ -109,14 +109,14 @@ final class ServiceChecks {
                             each.secretName(),
                             find(view.secrets(), each.secretId())
                                     .map(Secret::spec)
-                                    .map(own -> new Kept(own.name(), own.templating(), own.data()))));
+                                    .map(secret -> new Kept(secret.name(), secret.templating(), secret.data()))));
             Stream<Wanted> configs = container.configs().stream()
                     .map(each -> new Wanted(
                             "config",
                             each.configName(),
                             find(view.configs(), each.configId())
                                     .map(Config::spec)
-                                    .map(own -> new Kept(own.name(), own.templating(), own.data()))));
+                                    .map(config -> new Kept(config.name(), config.templating(), config.data()))));
             return Stream.concat(secrets, configs)
                     .flatMap(wanted -> refusal(wanted, container).stream())
                     .findFirst();

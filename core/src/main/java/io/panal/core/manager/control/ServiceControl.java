@@ -49,11 +49,11 @@ final class ServiceControl {
 
     private static Service deployed(Service service, Optional<Deployment> by, Turn turn) {
         boolean isConfined = service.deployment().filter(Deployment::isConfined).isPresent();
-        return by.map(own -> isConfined
-                        ? own.withAuthor(new Deployment.Author(
-                                own.author().map(Deployment.Author::name).orElse(""), true))
-                        : own)
-                .map(own -> VolumeWriters.deployed(service, own, turn.view()))
+        return by.map(deployment -> isConfined
+                        ? deployment.withAuthor(new Deployment.Author(
+                                deployment.author().map(Deployment.Author::name).orElse(""), true))
+                        : deployment)
+                .map(deployment -> VolumeWriters.deployed(service, deployment, turn.view()))
                 .orElse(service);
     }
 

@@ -55,7 +55,7 @@ final class UserControl {
         View view = turn.view();
         Optional<User> user = view.users()
                 .find(asked.user())
-                .filter(own -> own.refusal(turn.shown()).isEmpty());
+                .filter(stored -> stored.refusal(turn.shown()).isEmpty());
         if (user.isEmpty()) {
             return Optional.of("this user's key is no longer valid");
         }
@@ -87,9 +87,9 @@ final class UserControl {
                         create.spec().labels(),
                         create.spec().data());
             case Command.UpdateSecret update ->
-                view.secrets().find(update.id()).flatMap(own -> deployer.ofLabels(own, update.labels()));
+                view.secrets().find(update.id()).flatMap(secret -> deployer.ofLabels(secret, update.labels()));
             case Command.UpdateConfig update ->
-                view.configs().find(update.id()).flatMap(own -> deployer.ofLabels(own, update.labels()));
+                view.configs().find(update.id()).flatMap(config -> deployer.ofLabels(config, update.labels()));
             case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::ofUse);
             case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::ofUse);
             case Command.ChangeVolume(String name, VolumeRequest request)

@@ -81,7 +81,7 @@ final class VolumeChecks {
         view.services().find(service.id()).ifPresent(former -> warnings.addAll(partings(former, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
-                .filter(own -> own.order() == ServiceSpec.Order.START_FIRST)
+                .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
                 .isPresent();
         for (VolumeUse use : VolumeUse.of(service, service.spec().taskTemplate(), 1)) {
             Optional<Volume> known =

@@ -145,7 +145,8 @@ final class VolumeControl {
                         "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
             }
             Optional<Volume> busy = view.volumeNamed(name)
-                    .filter(own -> own.transfer().isPresent() || own.condition().state() == Volume.State.REMOVING);
+                    .filter(stored ->
+                            stored.transfer().isPresent() || stored.condition().state() == Volume.State.REMOVING);
             if (busy.isPresent()) {
                 return new Answer.Conflict(Transfers.obstacle(busy.get(), view).orElseThrow());
             }

@@ -34,20 +34,20 @@ final class Departures {
         this.limits = limits;
     }
 
-    /// @param own the session of the task's node
-    Instant end(Task task, AgentSession own, Moment moment) {
+    /// @param session the session of the task's node
+    Instant end(Task task, AgentSession session, Moment moment) {
         Instant latest = moment.dated(task.meta().updatedAt()).plus(limits.farewellMost());
         if (!isOut(task)) {
             return latest;
         }
-        Instant settled = own.out(task.id(), moment.now()).plus(limits.farewell());
+        Instant settled = session.out(task.id(), moment.now()).plus(limits.farewell());
         return settled.isBefore(latest) ? settled : latest;
     }
 
     /// Whether all nodes have acknowledged orders in which the task gets no new connections.
     boolean isOut(Task task) {
         return task.networksAttachments().stream()
-                .flatMap(own -> view.networks().find(own.network()).stream())
+                .flatMap(attachment -> view.networks().find(attachment.network()).stream())
                 .filter(network -> !network.isOfNode())
                 .allMatch(
                         network -> followedBy(network) >= task.meta().version().index());

@@ -153,15 +153,15 @@ public final class Dispatcher {
             return;
         }
         heard(node, now);
-        Optional.ofNullable(sessions.get(node)).ifPresent(own -> own.acknowledged(generation));
+        Optional.ofNullable(sessions.get(node)).ifPresent(open -> open.acknowledged(generation));
         Departures departures = new Departures(view, endpoints, sessions, limits);
         awaiting.retainAll(sessions.keySet());
         for (Id<Node> each : awaiting) {
             Optional.ofNullable(sessions.get(each))
-                    .filter(own -> own.awaited().stream()
+                    .filter(open -> open.awaited().stream()
                             .flatMap(task -> view.tasks().find(task).stream())
                             .anyMatch(departures::isOut))
-                    .ifPresent(own -> stale(each, own));
+                    .ifPresent(open -> stale(each, open));
         }
     }
 

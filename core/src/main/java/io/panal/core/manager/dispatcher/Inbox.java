@@ -170,7 +170,7 @@ final class Inbox {
 
     private static void see(Id<Node> node, Report report, Seen tasks, Turn turn) {
         Optional<Task> task = tasks.find(report.task())
-                .filter(own -> own.nodeId().filter(node::equals).isPresent() && own.isAssigned());
+                .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
         task.ifPresent(known -> {
             TaskStatus news = withKnownImage(ofOrderedPorts(report.status(), known, tasks.before()), known);
             Task seen = known.seen(inOurTime(failedIfFinal(news, known, tasks.before()), known, turn.now()));

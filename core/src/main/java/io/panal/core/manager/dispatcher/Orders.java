@@ -106,13 +106,13 @@ final class Orders {
                 revision.hostPorts(),
                 task.networksAttachments(),
                 task.networksAttachments().stream()
-                        .anyMatch(own -> view.networks()
-                                .find(own.network())
+                        .anyMatch(attachment -> view.networks()
+                                .find(attachment.network())
                                 .filter(network -> network.spec().ingress())
                                 .isPresent()),
                 task.networksAttachments().stream()
-                        .anyMatch(own -> view.networks()
-                                .find(own.network())
+                        .anyMatch(attachment -> view.networks()
+                                .find(attachment.network())
                                 .filter(network -> network.spec().driver().equals("host"))
                                 .isPresent()),
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),

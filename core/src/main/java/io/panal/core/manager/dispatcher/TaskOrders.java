@@ -93,7 +93,7 @@ final class TaskOrders {
             }
         }
         networks.clear();
-        attached.values().forEach(all -> all.forEach(own -> networks.add(own.network())));
+        attached.values().forEach(all -> all.forEach(attachment -> networks.add(attachment.network())));
         if (!put.isEmpty() || !gone.isEmpty()) {
             assignments = List.copyOf(new Difference<>(put, gone).on(assignments, Assignment::task));
         }
@@ -114,7 +114,7 @@ final class TaskOrders {
         return !task.isWanted()
                 && task.status().state() == TaskState.RUNNING
                 && task.networksAttachments().stream()
-                        .anyMatch(own -> !own.addresses().isEmpty())
+                        .anyMatch(attachment -> !attachment.addresses().isEmpty())
                 && view.services().find(task.serviceId()).isPresent()
                 && !isAloneAndMoving(task, view);
     }

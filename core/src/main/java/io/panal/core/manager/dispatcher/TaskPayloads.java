@@ -45,16 +45,16 @@ final class TaskPayloads {
     private static Stream<Payload> all(ContainerSpec spec, View view) {
         Stream<Payload> secrets = spec.secrets().stream()
                 .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream())
-                .map(own -> new Payload(
-                        own.id().value(),
-                        own.spec().data(),
-                        FileTemplate.isTemplate(own.spec().templating())));
+                .map(secret -> new Payload(
+                        secret.id().value(),
+                        secret.spec().data(),
+                        FileTemplate.isTemplate(secret.spec().templating())));
         Stream<Payload> configs = spec.configs().stream()
                 .flatMap(reference -> view.configs().find(new Id<>(reference.configId())).stream())
-                .map(own -> new Payload(
-                        own.id().value(),
-                        own.spec().data(),
-                        FileTemplate.isTemplate(own.spec().templating())));
+                .map(config -> new Payload(
+                        config.id().value(),
+                        config.spec().data(),
+                        FileTemplate.isTemplate(config.spec().templating())));
         return Stream.concat(secrets, configs);
     }
 
@@ -62,8 +62,8 @@ final class TaskPayloads {
             Task task, ContainerSpec container, Map<String, String> files, View view) {
         Optional<Service> service = view.services().find(task.serviceId());
         Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
-        return service.flatMap(own -> node.flatMap(at -> at.description()
+        return service.flatMap(parent -> node.flatMap(at -> at.description()
                 .map(description ->
-                        new FileTemplate(new TaskTemplate(own, task, at.id(), description), container, files))));
+                        new FileTemplate(new TaskTemplate(parent, task, at.id(), description), container, files))));
     }
 }

@@ -47,7 +47,7 @@ final class VolumeOrders {
 
     private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.Common common) {
         if (volume.isOwnedBy(node)) {
-            return Optional.of(own(volume, node, common));
+            return Optional.of(ownership(volume, node, common));
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
         return volume.home().former().stream()
@@ -58,7 +58,7 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(former.isMoved()));
     }
 
-    private static VolumeOrder.Own own(Volume volume, Id<Node> node, Orders.Common common) {
+    private static VolumeOrder.Own ownership(Volume volume, Id<Node> node, Orders.Common common) {
         View view = common.view();
         return new VolumeOrder.Own(
                 volume.condition().state(),

@@ -38,7 +38,7 @@ public final class Endpoints {
         List<Id<Node>> concerned = new ArrayList<>();
         networks.forEach((id, touched) -> {
             Optional<Mesh> known = Optional.ofNullable(meshes.get(id));
-            Optional<Network> network = view.networks().find(id).filter(own -> !own.isOfNode());
+            Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isOfNode());
             if (known.isPresent() && known.map(Mesh::network).equals(network)) {
                 concerned.addAll(known.get().update(touched, view));
             } else {
@@ -81,7 +81,7 @@ public final class Endpoints {
                             .stream())
                     .toList();
             List<String> tokens = view.certificates().all().stream()
-                    .flatMap(own -> own.order().stream())
+                    .flatMap(certificate -> certificate.order().stream())
                     .map(Certificate.Order::token)
                     .filter(token -> !token.isEmpty())
                     .toList();
@@ -108,17 +108,18 @@ public final class Endpoints {
     public NetworkOrders of(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
         int port = view.cluster()
                 .map(cluster -> cluster.addressing().dataPathPort())
-                .filter(own -> own > 0)
+                .filter(number -> number > 0)
                 .orElse(DEFAULT_DATA_PATH_PORT);
         List<Guest> guests = List.copyOf(view.guestsOn(node.id()));
         List<Overlay> overlays = new ArrayList<>();
         List<Network> known = new ArrayList<>();
         for (Id<Network> id : networks(node, ofTasks, guests)) {
-            Optional<Network> network = view.networks().find(id).filter(own -> !own.isPredefined());
-            Optional<Mesh> mesh = network.filter(own -> !own.isOfNode()).map(own -> mesh(own, view));
-            mesh.filter(own -> isSealedIfAsked(own.network())).ifPresent(own -> overlays.add(own.overlay(node)));
-            network.filter(own -> !own.departing())
-                    .ifPresent(own -> known.add(mesh.map(Mesh::unsealed).orElseGet(own::unsealed)));
+            Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isPredefined());
+            Optional<Mesh> mesh = network.filter(stored -> !stored.isOfNode()).map(stored -> mesh(stored, view));
+            mesh.filter(built -> isSealedIfAsked(built.network()))
+                    .ifPresent(built -> overlays.add(built.overlay(node)));
+            network.filter(stored -> !stored.departing())
+                    .ifPresent(stored -> known.add(mesh.map(Mesh::unsealed).orElseGet(stored::unsealed)));
         }
         return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view), https(view));
     }
@@ -132,7 +133,7 @@ public final class Endpoints {
     private static NavigableSet<Id<Network>> networks(
             Node node, NavigableSet<Id<Network>> ofTasks, List<Guest> guests) {
         NavigableSet<Id<Network>> networks = new TreeSet<>(ofTasks);
-        node.attachments().forEach(own -> networks.add(own.network()));
+        node.attachments().forEach(attachment -> networks.add(attachment.network()));
         guests.forEach(guest -> networks.add(guest.network()));
         return networks;
     }

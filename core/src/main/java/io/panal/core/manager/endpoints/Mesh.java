@@ -131,7 +131,7 @@ final class Mesh {
 
     private Overlay made(Node node) {
         Optional<Network.Allocation> allocation = network.allocation();
-        Optional<Task.Attachment> own = attachment(node.attachments());
+        Optional<Task.Attachment> ofNode = attachment(node.attachments());
         return new Overlay(
                 network.id(),
                 network.spec().name(),
@@ -141,9 +141,9 @@ final class Mesh {
                 network.spec().ingress(),
                 network.spec().internal(),
                 network.sealing(),
-                own.isEmpty() || own.get().addresses().isEmpty()
+                ofNode.isEmpty() || ofNode.get().addresses().isEmpty()
                         ? ""
-                        : own.get().addresses().getFirst(),
+                        : ofNode.get().addresses().getFirst(),
                 new SharedList<>(places, new Beyond(node.id())),
                 new SharedList<>(services, ALL),
                 named);
@@ -208,9 +208,9 @@ final class Mesh {
 
     private Optional<Member> member(Node node) {
         return attachment(node.attachments())
-                .map(own -> new Member(
+                .map(attachment -> new Member(
                         node.id(),
-                        own.addresses().stream()
+                        attachment.addresses().stream()
                                 .map(address -> place(node, bare(address)))
                                 .toList()));
     }
@@ -321,15 +321,15 @@ final class Mesh {
                                 ? Routes.served(service.spec(), view).routes()
                                 : List.of(),
                         view))
-                .filter(own -> backends.containsKey(id)
-                        || !own.vip().isEmpty()
-                        || !own.routes().isEmpty());
+                .filter(service -> backends.containsKey(id)
+                        || !service.vip().isEmpty()
+                        || !service.routes().isEmpty());
     }
 
     private Balanced balanced(Service service, List<Route> routes, View view) {
         String vip = service.endpoint().virtualIps().stream()
-                .filter(own -> own.networkId().equals(network.id()))
-                .map(own -> bare(own.addr()))
+                .filter(virtual -> virtual.networkId().equals(network.id()))
+                .map(virtual -> bare(virtual.addr()))
                 .findFirst()
                 .orElse("");
         List<Backend> ready = Optional.ofNullable(backends.get(service.id()))
@@ -391,9 +391,9 @@ final class Mesh {
     }
 
     private Optional<Task.Attachment> attachment(List<Task.Attachment> all) {
-        for (Task.Attachment own : all) {
-            if (own.network().equals(network.id())) {
-                return Optional.of(own);
+        for (Task.Attachment attachment : all) {
+            if (attachment.network().equals(network.id())) {
+                return Optional.of(attachment);
             }
         }
         return Optional.empty();

@@ -162,8 +162,10 @@ final class Jobs {
         ongoing.put(iteration(service), new ArrayList<>());
         List<Task> former = new ArrayList<>();
         for (Task task : all) {
-            long own = task.origin().jobIteration();
-            (own == iteration(service) || isAllowed ? ongoing.computeIfAbsent(own, _ -> new ArrayList<>()) : former)
+            long ofTask = task.origin().jobIteration();
+            (ofTask == iteration(service) || isAllowed
+                            ? ongoing.computeIfAbsent(ofTask, _ -> new ArrayList<>())
+                            : former)
                     .add(task);
         }
         if (overlap.isPresent()) {

@@ -66,10 +66,10 @@ public final class Outdated {
         }
         boolean differs = view.revisions()
                 .find(task.origin().revision())
-                .filter(own -> (withoutPlacement(own.spec()).equals(withoutPlacement(current.spec()))
-                                || isOnlyPinned(task, own))
-                        && own.hostPorts().equals(current.hostPorts())
-                        && own.extensions().equals(current.extensions()))
+                .filter(revision -> (withoutPlacement(revision.spec()).equals(withoutPlacement(current.spec()))
+                                || isOnlyPinned(task, revision))
+                        && revision.hostPorts().equals(current.hostPorts())
+                        && revision.extensions().equals(current.extensions()))
                 .isEmpty();
         if (differs) {
             return true;
@@ -79,12 +79,12 @@ public final class Outdated {
     }
 
     /// Whether the service has only got the digest of the image that this task runs by its tag.
-    private boolean isOnlyPinned(Task task, Revision own) {
+    private boolean isOnlyPinned(Task task, Revision revision) {
         String digest = task.status().imageDigest();
         return !digest.isEmpty()
                 && ImageNames.full(current.imageName())
-                        .equals(ImageNames.full(ImageNames.tagged(own.imageName())) + "@" + digest)
-                && withoutImage(own.spec()).equals(withoutImage(current.spec()));
+                        .equals(ImageNames.full(ImageNames.tagged(revision.imageName())) + "@" + digest)
+                && withoutImage(revision.spec()).equals(withoutImage(current.spec()));
     }
 
     private static JsonNode withoutImage(TaskSpec spec) {
@@ -104,12 +104,12 @@ public final class Outdated {
                 && !service.spec().ingressPorts().isEmpty()) {
             return true;
         }
-        List<Id<Network>> own = task.networksAttachments().stream()
+        List<Id<Network>> attached = task.networksAttachments().stream()
                 .map(Task.Attachment::network)
                 .toList();
         // A task may stay in the ingress network even if its service no longer publishes a port.
-        return !own.containsAll(networks)
-                || own.stream().anyMatch(id -> !networks.contains(id) && !Attachments.isIngress(id, view));
+        return !attached.containsAll(networks)
+                || attached.stream().anyMatch(id -> !networks.contains(id) && !Attachments.isIngress(id, view));
     }
 
     private static TaskSpec withoutPlacement(TaskSpec spec) {

@@ -78,11 +78,11 @@ public final class Preparation {
 
     /// The settings for a task's node, without the commands that another task of the revision has already run.
     public Optional<TaskExtensions> of(Task task) {
-        return view.revisionOf(task).extensions().map(own -> {
-            boolean isAny = own.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
+        return view.revisionOf(task).extensions().map(extensions -> {
+            boolean isAny = extensions.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
             return isAny && (view.revisionOf(task).isPrepared() || !isFirst(task))
-                    ? new TaskExtensions(ofEach(own.hooks()), own.host())
-                    : own;
+                    ? new TaskExtensions(ofEach(extensions.hooks()), extensions.host())
+                    : extensions;
         });
     }
 

@@ -67,7 +67,7 @@ final class Reaper {
     private static NavigableSet<Long> iterationsOver(Id<Service> service, long kept, View view) {
         if (view.services()
                 .find(service)
-                .flatMap(own -> own.spec().extensions().schedule())
+                .flatMap(stored -> stored.spec().extensions().schedule())
                 .isEmpty()) {
             return new TreeSet<>();
         }

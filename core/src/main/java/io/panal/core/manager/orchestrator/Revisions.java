@@ -42,10 +42,11 @@ public final class Revisions {
                 "",
                 false));
         // The manager that got this request may not be the one that has the image.
-        Optional<Revision> ofSameTag = present.filter(own -> own.imageName().equals(plain.imageName()));
+        Optional<Revision> ofSameTag =
+                present.filter(revision -> revision.imageName().equals(plain.imageName()));
         // Otherwise whoever may change the image could have the login sent to a server of their own.
-        Optional<Revision> ofSameRegistry = present.filter(
-                        own -> ImageNames.domain(own.imageName()).equals(ImageNames.domain(plain.imageName())))
+        Optional<Revision> ofSameRegistry = present.filter(revision ->
+                        ImageNames.domain(revision.imageName()).equals(ImageNames.domain(plain.imageName())))
                 .or(() -> known);
         Revision chosen = plain.authorised(firstOf(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
                 .withManagerDigest(firstOf(

@@ -192,7 +192,8 @@ final class Updater {
         Optional<Task> attempt = Optional.empty();
         // A service that was woken for this update has no old tasks.
         boolean isBehind = service.scaling()
-                .filter(own -> own.steps().stream().anyMatch(step -> step.at().equals(since)))
+                .filter(scaling ->
+                        scaling.steps().stream().anyMatch(step -> step.at().equals(since)))
                 .isPresent();
         boolean isServed = false;
         for (Task task : slot.tasks()) {

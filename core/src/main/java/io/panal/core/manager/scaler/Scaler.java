@@ -96,13 +96,15 @@ public final class Scaler {
 
     private void tick(View view, Turn turn) {
         heard.keySet()
-                .removeIf(node ->
-                        view.nodes().find(node).filter(own -> !own.isDown()).isEmpty());
+                .removeIf(node -> view.nodes()
+                        .find(node)
+                        .filter(stored -> !stored.isDown())
+                        .isEmpty());
         histories
                 .keySet()
                 .removeIf(id -> view.services()
                         .find(id)
-                        .filter(own -> own.spec().labels().containsKey(Label.SCALE_MAX.key()))
+                        .filter(service -> service.spec().labels().containsKey(Label.SCALE_MAX.key()))
                         .isEmpty());
         windows.entrySet()
                 .removeIf(known -> !view.services()
@@ -112,9 +114,9 @@ public final class Scaler {
                         .flatMap(ServiceSpec::scalePolicy)
                         .equals(Optional.of(known.getValue().policy())));
         heard.values().stream()
-                .filter(own -> !own.isFresh(view, turn.now()))
-                .flatMap(own -> Stream.concat(
-                        own.report().requests().keySet().stream(), own.report().millicores().keySet().stream()))
+                .filter(latest -> !latest.isFresh(view, turn.now()))
+                .flatMap(latest -> Stream.concat(
+                        latest.report().requests().keySet().stream(), latest.report().millicores().keySet().stream()))
                 .flatMap(service -> Stream.ofNullable(windows.get(new Id<Service>(service))))
                 .forEach(window -> window.interrupted(turn.now()));
         Map<String, Double> requests = sums(LoadReport::requests);
@@ -153,7 +155,7 @@ public final class Scaler {
     private Map<String, Double> sums(Function<LoadReport, Map<String, Integer>> measure) {
         Map<String, Double> sums = new LinkedHashMap<>();
         heard.values()
-                .forEach(own -> measure.apply(own.report())
+                .forEach(latest -> measure.apply(latest.report())
                         .forEach((service, load) -> sums.merge(service, (double) load, Double::sum)));
         return sums;
     }
@@ -184,7 +186,7 @@ public final class Scaler {
 
         return nodes.filter(node -> !node.isDown()
                         && Optional.ofNullable(heard.get(node.id()))
-                                .filter(own -> own.isFresh(view, now))
+                                .filter(latest -> latest.isFresh(view, now))
                                 .isEmpty())
                 .findFirst()
                 .map(node -> "node %s does not report its load".formatted(node.hostname()));

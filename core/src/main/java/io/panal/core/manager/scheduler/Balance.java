@@ -80,8 +80,8 @@ public final class Balance {
         }
 
         boolean canGive(Node node) {
-            Deque<Task> own = movable.get(node.id());
-            return own != null && !own.isEmpty();
+            Deque<Task> tasks = movable.get(node.id());
+            return tasks != null && !tasks.isEmpty();
         }
 
         boolean canTake(Node node) {

@@ -80,16 +80,16 @@ final class Candidate {
 
     /// A task without reservations fits even on a node whose resources are all reserved.
     private boolean hasRoom(Reservation wanted) {
-        TaskSpec.Resources own =
+        TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
-        if (wanted.nanoCpus() > Math.max(0, own.nanoCpus() - load.nanoCpus())
-                || wanted.memoryBytes() > Math.max(0, own.memoryBytes() - load.memoryBytes())) {
+        if (wanted.nanoCpus() > Math.max(0, capacity.nanoCpus() - load.nanoCpus())
+                || wanted.memoryBytes() > Math.max(0, capacity.memoryBytes() - load.memoryBytes())) {
             return false;
         }
         if (wanted.generic().isEmpty()) {
             return true;
         }
-        Map<String, Long> things = Reservation.counted(own.genericResources());
+        Map<String, Long> things = Reservation.counted(capacity.genericResources());
         return wanted.generic().entrySet().stream()
                 .allMatch(each -> each.getValue()
                         <= things.getOrDefault(each.getKey(), 0L)

@@ -29,16 +29,18 @@ public final class Filters {
     /// kind, for example because it has not connected yet, this check is skipped.
     public static boolean hasPlugins(TaskSpec spec, Node node) {
         if (spec.logDriver().isEmpty()
-                && spec.containerSpec().filter(own -> !own.mounts().isEmpty()).isEmpty()) {
+                && spec.containerSpec()
+                        .filter(container -> !container.mounts().isEmpty())
+                        .isEmpty()) {
             return true;
         }
         return wanted(spec).allMatch(wanted -> {
-            List<String> own = node.description().map(Node.Description::engine).stream()
+            List<String> installed = node.description().map(Node.Description::engine).stream()
                     .flatMap(engine -> engine.plugins().stream())
                     .filter(plugin -> plugin.type().equals(wanted.type()))
                     .map(Node.Plugin::name)
                     .toList();
-            return own.isEmpty() || own.contains(wanted.name());
+            return installed.isEmpty() || installed.contains(wanted.name());
         });
     }
 
@@ -55,12 +57,12 @@ public final class Filters {
         return Stream.concat(volumes, logs).filter(plugin -> !plugin.name().isEmpty());
     }
 
-    private static boolean fits(TaskSpec.Platform wanted, TaskSpec.Platform own) {
-        return fits(wanted.os(), own.os())
-                && fits(Architectures.inGo(wanted.architecture()), Architectures.inGo(own.architecture()));
+    private static boolean fits(TaskSpec.Platform wanted, TaskSpec.Platform actual) {
+        return fits(wanted.os(), actual.os())
+                && fits(Architectures.inGo(wanted.architecture()), Architectures.inGo(actual.architecture()));
     }
 
-    private static boolean fits(String wanted, String own) {
-        return wanted.isEmpty() || wanted.equalsIgnoreCase(own);
+    private static boolean fits(String wanted, String actual) {
+        return wanted.isEmpty() || wanted.equalsIgnoreCase(actual);
     }
 }

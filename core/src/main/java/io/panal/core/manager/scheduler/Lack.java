@@ -17,12 +17,12 @@ record Lack(String kind, long wanted, long free, long all) {
 
     /// The first resource that does not suffice; empty if all suffice.
     static Optional<Lack> of(Reservation wanted, Node node, Load load) {
-        TaskSpec.Resources own =
+        TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
-        return lack(CPU, wanted.nanoCpus(), load.nanoCpus(), own.nanoCpus())
-                .or(() -> lack(MEMORY, wanted.memoryBytes(), load.memoryBytes(), own.memoryBytes()))
+        return lack(CPU, wanted.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
+                .or(() -> lack(MEMORY, wanted.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
                 .or(() -> {
-                    Map<String, Long> things = Reservation.counted(own.genericResources());
+                    Map<String, Long> things = Reservation.counted(capacity.genericResources());
                     return wanted.generic().entrySet().stream()
                             .flatMap(each -> lack(
                                     each.getKey(),

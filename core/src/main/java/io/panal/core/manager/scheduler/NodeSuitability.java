@@ -125,11 +125,11 @@ public final class NodeSuitability {
     }
 
     private String platform(Node node) {
-        String own = node.description().map(said -> told(said.platform())).orElse("of an unknown platform");
+        String platform = node.description().map(said -> told(said.platform())).orElse("of an unknown platform");
         String wanted = need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
                 .map(NodeSuitability::told)
                 .collect(Collectors.joining(", "));
-        return "is %s, and the image is for %s".formatted(own, wanted);
+        return "is %s, and the image is for %s".formatted(platform, wanted);
     }
 
     private static String told(TaskSpec.Platform platform) {
@@ -160,7 +160,7 @@ public final class NodeSuitability {
 
     private Optional<PortConfig> shared(List<PortConfig> ports) {
         return ports.stream()
-                .filter(own -> need.revision().hostPorts().stream().anyMatch(own::overlaps))
+                .filter(port -> need.revision().hostPorts().stream().anyMatch(port::overlaps))
                 .findFirst();
     }
 }

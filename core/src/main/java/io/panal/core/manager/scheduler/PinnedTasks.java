@@ -85,7 +85,7 @@ final class PinnedTasks {
             return false;
         }
         // A new volume waits for a node that is down, because the others may be restored elsewhere.
-        node.filter(own -> bound.isEmpty() || !own.isDown()).ifPresent(own -> pin(names, own));
+        node.filter(owner -> bound.isEmpty() || !owner.isDown()).ifPresent(owner -> pin(names, owner));
         List<Volume> volumes =
                 volumes(names).stream().filter(PinnedTasks::isBound).toList();
         Optional<String> why = obstacle(volumes, need, turn.view());

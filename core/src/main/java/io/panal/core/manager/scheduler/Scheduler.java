@@ -85,7 +85,7 @@ public final class Scheduler {
         if (need.revision()
                 .spec()
                 .containerSpec()
-                .filter(own -> !own.mounts().isEmpty())
+                .filter(container -> !container.mounts().isEmpty())
                 .isEmpty()) {
             return tasks;
         }
@@ -168,15 +168,15 @@ public final class Scheduler {
 
     /// A task of a global service is bound to its node, and only waits for room there.
     private void confirm(Task task, Need need) {
-        Optional<Candidate> own = task.nodeId()
+        Optional<Candidate> assigned = task.nodeId()
                 .flatMap(at -> turn.view().nodes().find(at))
                 .map(node -> Candidate.of(node, need, turn.view()));
-        if (own.isEmpty() || !turn.takes(task)) {
+        if (assigned.isEmpty() || !turn.takes(task)) {
             return;
         }
-        Optional<Refusal> refusal = own.get().refusal(need);
+        Optional<Refusal> refusal = assigned.get().refusal(need);
         if (refusal.isEmpty()) {
-            turn.put(task.assignedTo(own.get().id(), turn.now()));
+            turn.put(task.assignedTo(assigned.get().id(), turn.now()));
         } else {
             NavigableMap<Refusal, Integer> counts = new TreeMap<>();
             counts.put(refusal.get(), 1);

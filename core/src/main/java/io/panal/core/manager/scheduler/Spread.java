@@ -54,7 +54,7 @@ final class Spread {
             view.impairedNodes().forEach(node -> shares.putIfAbsent(node.id(), 0));
             // Of the nodes without tasks of the service, the queue reads only as many as it needs.
             this.root = new Branch(new Queue(need, strangers(shares.keySet())));
-            shares.forEach((node, tasks) -> view.nodes().find(node).ifPresent(own -> add(own, tasks)));
+            shares.forEach((node, tasks) -> view.nodes().find(node).ifPresent(stored -> add(stored, tasks)));
         } else {
             this.root = new Branch(new Queue(need, Collections.emptyIterator()));
             view.nodes().all().forEach(node -> add(node, shares.getOrDefault(node.id(), 0)));

@@ -101,14 +101,16 @@ public final class BackupRuns {
 
     /// The run also stands for one that is due for this volume.
     private static Volume.Backups settled(Volume volume, Asked asked, Turn turn) {
-        Volume.Backups own = volume.backups();
+        Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
         if (asked.check().isPresent()) {
-            return isDue(settings.verification(), own.checks().flatMap(Volume.Checks::settledUntil), turn)
-                    ? own.checksSettled(Optional.of(turn.shown()))
-                    : own;
+            return isDue(settings.verification(), backups.checks().flatMap(Volume.Checks::settledUntil), turn)
+                    ? backups.checksSettled(Optional.of(turn.shown()))
+                    : backups;
         }
-        return isDue(settings.schedule(), own.settledUntil(), turn) ? own.settled(Optional.of(turn.shown())) : own;
+        return isDue(settings.schedule(), backups.settledUntil(), turn)
+                ? backups.settled(Optional.of(turn.shown()))
+                : backups;
     }
 
     private static Optional<String> obstacle(Volume volume, View view) {

@@ -69,16 +69,22 @@ public final class VolumeHolds {
     /// other volumes.
     private static Instant endOfFile(Service service, View view, Instant now) {
         Instant latest = createdAt(service, now).plus(WHOLE_FILE);
-        Optional<Deployment> own =
+        Optional<Deployment> deployment =
                 service.deployment().filter(known -> !known.id().isEmpty() && latest.isAfter(now));
-        if (own.isEmpty()) {
+        if (deployment.isEmpty()) {
             return Instant.EPOCH;
         }
-        if (own.get().isListed()) {
-            return own.get().sharers().allMatch(name -> view.serviceNamed(name).isPresent()) ? Instant.EPOCH : latest;
+        if (deployment.get().isListed()) {
+            return deployment
+                            .get()
+                            .sharers()
+                            .allMatch(name -> view.serviceNamed(name).isPresent())
+                    ? Instant.EPOCH
+                    : latest;
         }
         return view.services().all().stream()
-                .filter(other -> other.deployment().filter(own.get()::isSameAs).isPresent())
+                .filter(other ->
+                        other.deployment().filter(deployment.get()::isSameAs).isPresent())
                 .map(other -> createdAt(other, now).plus(NEXT_SERVICE))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();

@@ -65,15 +65,16 @@ public final class VolumeNews {
 
     private static Volume told(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
         Optional<Volume.Transfer> received =
-                volume.transfer().filter(own -> own.target().equals(node));
+                volume.transfer().filter(transfer -> transfer.target().equals(node));
         return switch (news) {
             case VolumeReports.Released _ -> volume.releasedBy(node);
             case VolumeReports.Copied copied ->
-                received.filter(own -> own.id().equals(copied.transfer()) && own.phase() == copied.phase())
-                        .map(own -> volume.withTransfer(own.withProgress(copied.progress())))
+                received.filter(transfer ->
+                                transfer.id().equals(copied.transfer()) && transfer.phase() == copied.phase())
+                        .map(transfer -> volume.withTransfer(transfer.withProgress(copied.progress())))
                         .orElse(volume);
             case VolumeReports.Failed(String work, String why)
-            when received.filter(own -> own.id().equals(work)).isPresent() -> volume.transferEnded(why, now);
+            when received.filter(transfer -> transfer.id().equals(work)).isPresent() -> volume.transferEnded(why, now);
             case VolumeReports.News other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
         };
     }

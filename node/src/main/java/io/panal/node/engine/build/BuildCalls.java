@@ -200,11 +200,11 @@ public final class BuildCalls {
             JsonNode all = Codec.JSON.parse(Base64.getUrlDecoder()
                     .decode(header.isEmpty() ? "e30" : header.replace('+', '-').replace('/', '_')));
             String host = name.domain();
-            JsonNode own = host.equals(Reference.DEFAULT_DOMAIN)
+            JsonNode entry = host.equals(Reference.DEFAULT_DOMAIN)
                     ? all.path("https://index.%s/v1/".formatted(Reference.DEFAULT_DOMAIN))
                     : all.path(host);
-            return own.isObject()
-                    ? Base64.getUrlEncoder().encodeToString(own.toString().getBytes(StandardCharsets.UTF_8))
+            return entry.isObject()
+                    ? Base64.getUrlEncoder().encodeToString(entry.toString().getBytes(StandardCharsets.UTF_8))
                     : "";
         } catch (IllegalArgumentException | Codec.Malformed unreadable) {
             return "";

@@ -60,7 +60,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         router.on("GET", "/panal/whoami", AccessCalls::whoami)
                 .on("POST", "/panal/users/open", this::open)
                 .on("GET", "/panal/audit", this::gather)
-                .on("GET", "/panal/audit/own", call -> JsonBodies.json(call, 200, own(call.query())));
+                .on("GET", "/panal/audit/own", call -> JsonBodies.json(call, 200, localLines(call.query())));
     }
 
     private static void whoami(Call call) throws IOException {
@@ -122,7 +122,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         return Integer.parseInt(text);
     }
 
-    private Lines own(Query query) throws IOException {
+    private Lines localLines(Query query) throws IOException {
         Filters filters = Filters.of(query, List.of("user", "stack", "action", "object", "result", "from"));
         Instant since = Times.parse(query.text("since")).orElse(Instant.MIN);
         Instant until = Times.parse(query.text("until")).orElse(Instant.MAX);
@@ -146,7 +146,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     /// Needs no leader for this node's own lines.
     private void gather(Call call) throws IOException {
         View view = swarm.copy().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
-        Lines here = own(call.query());
+        Lines here = localLines(call.query());
         String self = swarm.membership().nodeId();
         String target = "/panal/audit/own"
                 + call.exchange().target().substring(call.exchange().path().length());

@@ -58,15 +58,15 @@ public final class ClusterCalls {
 
     public void routes(Router router) {
         Stream.of(Operation.values())
-                .filter(own -> own.place() == Operation.Place.CLUSTER)
-                .forEach(own -> router.on(own.method(), own.pattern(), this::answer));
+                .filter(operation -> operation.place() == Operation.Place.CLUSTER)
+                .forEach(operation -> router.on(operation.method(), operation.pattern(), this::answer));
     }
 
     public void answer(Call call) throws IOException {
         // With an escaped slash, the cluster would read another route than the gate has judged.
         if (Caller.current()
                 .operation()
-                .flatMap(own -> own.match(own.method() + " " + call.path()))
+                .flatMap(operation -> operation.match(operation.method() + " " + call.path()))
                 .isEmpty()) {
             Router.notFound(call);
             return;
@@ -167,10 +167,10 @@ public final class ClusterCalls {
     }
 
     private static Deployment signed(Optional<Deployment> given, View view) {
-        Deployment own = given.orElse(Deployment.NONE);
+        Deployment deployment = given.orElse(Deployment.NONE);
         return view.userAuthority().isEmpty()
-                ? own
-                : own.withAuthor(new Deployment.Author(
+                ? deployment
+                : deployment.withAuthor(new Deployment.Author(
                         Caller.current().name(), Caller.current().limited().isPresent()));
     }
 
@@ -195,9 +195,11 @@ public final class ClusterCalls {
     }
 
     private static Answer warned(Answer answer, List<String> more) {
-        return answer instanceof Answer.Done(String id, long version, List<String> own)
+        return answer instanceof Answer.Done(String id, long version, List<String> warnings)
                 ? new Answer.Done(
-                        id, version, Stream.concat(own.stream(), more.stream()).toList())
+                        id,
+                        version,
+                        Stream.concat(warnings.stream(), more.stream()).toList())
                 : answer;
     }
 

@@ -57,7 +57,8 @@ public final class MembershipCalls {
         var addressing = new Cluster.Addressing(pools(body, subnet), subnet, dataPathPort(body));
         boolean isForced = body.path("ForceNewCluster").asBoolean(false);
         Optional<Cluster.Addressing> kept = swarm.copy().flatMap(View::cluster).map(Cluster::addressing);
-        if (isForced && kept.filter(own -> changes(body, addressing, own)).isPresent()) {
+        if (isForced
+                && kept.filter(current -> changes(body, addressing, current)).isPresent()) {
             throw new HttpRefusal(
                     400,
                     "--force-new-cluster keeps the swarm's networks: leave out --data-path-port and --default-addr-pool");
@@ -65,10 +66,10 @@ public final class MembershipCalls {
         JsonBodies.json(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
     }
 
-    private static boolean changes(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing own) {
-        return (body.path("DataPathPort").asInt(0) != 0 && asked.dataPathPort() != own.dataPathPort())
+    private static boolean changes(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing current) {
+        return (body.path("DataPathPort").asInt(0) != 0 && asked.dataPathPort() != current.dataPathPort())
                 || (!body.path("DefaultAddrPool").isEmpty()
-                        && !asked.defaultAddrPool().equals(own.defaultAddrPool()));
+                        && !asked.defaultAddrPool().equals(current.defaultAddrPool()));
     }
 
     private static List<String> pools(ObjectNode body, int subnet) throws HttpRefusal {

@@ -118,7 +118,8 @@ public final class MovedTags {
         if (platforms.isEmpty()) {
             return;
         }
-        ObjectNode placement = task.path("Placement") instanceof ObjectNode own ? own : task.putObject("Placement");
+        ObjectNode placement =
+                task.path("Placement") instanceof ObjectNode existing ? existing : task.putObject("Placement");
         ArrayNode list = placement.putArray("Platforms");
         for (Platform platform : platforms) {
             // An image for "arm" does not say which of its versions it needs.

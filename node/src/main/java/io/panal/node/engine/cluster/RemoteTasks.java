@@ -74,14 +74,14 @@ public final class RemoteTasks {
         return isOfTask()
                 && Optional.ofNullable(call.names().get("name"))
                         .flatMap(containers::find)
-                        .filter(own -> !own.isOfTask())
+                        .filter(container -> !container.isOfTask())
                         .isEmpty();
     }
 
     private static boolean isOfTask() {
         return Caller.current()
                 .operation()
-                .filter(own -> own.place() == Operation.Place.TASK)
+                .filter(operation -> operation.place() == Operation.Place.TASK)
                 .isPresent();
     }
 
@@ -157,7 +157,7 @@ public final class RemoteTasks {
         if (breakage.isPresent()) {
             throw new HttpRefusal(503, breakage.get());
         }
-        return known.map(own -> new Destination(own.node(), "", target(call, call.name("id"))));
+        return known.map(command -> new Destination(command.node(), "", target(call, call.name("id"))));
     }
 
     private static String target(Call call, String id) {

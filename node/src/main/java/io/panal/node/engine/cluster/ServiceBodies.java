@@ -70,7 +70,7 @@ final class ServiceBodies {
             for (JsonNode networks :
                     List.of(spec.path("Networks"), spec.path("TaskTemplate").path("Networks"))) {
                 for (JsonNode network : networks) {
-                    changed |= network instanceof ObjectNode own && replaceNetworkId(own, view);
+                    changed |= network instanceof ObjectNode target && replaceNetworkId(target, view);
                 }
             }
             return changed ? request.withBody(spec.toString()) : request;

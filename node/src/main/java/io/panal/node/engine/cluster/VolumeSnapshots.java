@@ -61,7 +61,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         Optional<Volume> volume = view.volumeNamed(name);
         boolean isDirectory = Repository.of(secret).isDirectory();
         Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
-                .filter(own -> isDirectory && !own.isDown());
+                .filter(owner -> isDirectory && !owner.isDown());
         var question = new VolumeInquiries.Snapshots(name, secret.spec().name(), Repositories.ofVolume(secret, name));
         if (node.isEmpty()) {
             return question.read(setup);
@@ -150,7 +150,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     /// A companion without a label is saved where the volume is.
     private VolumeSnapshots beside(String name, String other) throws HttpRefusal {
         boolean hasOwn = view.volumeNamed(other)
-                .filter(own -> !VolumeSettings.of(own).repository().isEmpty())
+                .filter(volume -> !VolumeSettings.of(volume).repository().isEmpty())
                 .isPresent();
         return hasOwn ? this : new VolumeSnapshots(swarm, view, setup, secretName(name), reader);
     }

@@ -85,7 +85,7 @@ final class ContainerFilters {
                 && filters.exact("status", ContainerJson.status(container))
                 && filters.exact(
                         "health",
-                        container.health().map(own -> own.status().word()).orElse("none"))
+                        container.health().map(health -> health.status().word()).orElse("none"))
                 && exited(container.state(), filters)
                 && ancestor(container, filters)
                 && isTask(container.isOfTask(), filters)
@@ -171,10 +171,11 @@ final class ContainerFilters {
         String mode = details.networkMode();
         if (!details.taskNetworks().isEmpty()) {
             return details.taskNetworks().stream()
-                    .anyMatch(own -> filters.exact("network", own.name()) || filters.exact("network", own.id()));
+                    .anyMatch(network ->
+                            filters.exact("network", network.name()) || filters.exact("network", network.id()));
         }
         return details.endpoints().isEmpty()
                 ? filters.exact("network", mode.equals("default") ? "bridge" : mode)
-                : details.endpoints().stream().anyMatch(own -> filters.exact("network", own.network()));
+                : details.endpoints().stream().anyMatch(endpoint -> filters.exact("network", endpoint.network()));
     }
 }

@@ -103,11 +103,12 @@ public final class ContainerJson {
         Optional<ImageConfiguration.ImageProcess> image =
                 made.map(stored -> stored.configuration().process());
         List<String> command = new ArrayList<>(process.entrypoint()
-                .orElseGet(() -> image.map(own -> own.entrypoint()).orElse(List.of())));
+                .orElseGet(() -> image.map(defaults -> defaults.entrypoint()).orElse(List.of())));
         boolean forgotten = process.entrypoint().isPresent();
         command.addAll(process.command()
-                .orElseGet(() ->
-                        forgotten ? List.of() : image.map(own -> own.command()).orElse(List.of())));
+                .orElseGet(() -> forgotten
+                        ? List.of()
+                        : image.map(defaults -> defaults.command()).orElse(List.of())));
         return command;
     }
 
@@ -194,7 +195,9 @@ public final class ContainerJson {
 
     /// Empty if the image has been removed.
     private Optional<ObjectNode> manifest(Optional<StoredImage> image) throws ContainersException {
-        return image.isEmpty() ? Optional.empty() : Optional.of(ManifestJson.own(containers.images(), image.get()));
+        return image.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ManifestJson.descriptor(containers.images(), image.get()));
     }
 
     /// Adds the size of the files that the container has written, and of these with its image.
@@ -389,7 +392,9 @@ public final class ContainerJson {
                 "User",
                 plan.process()
                         .user()
-                        .orElse(image.map(own -> own.process().user()).orElse("")));
+                        .orElse(image.map(
+                                        configuration -> configuration.process().user())
+                                .orElse("")));
         ContainerConfig.Streams streams = details.config().streams();
         node.put("AttachStdin", streams.attachStdin());
         node.put("AttachStdout", streams.attachStdout());
@@ -411,7 +416,8 @@ public final class ContainerJson {
                         .command()
                         .or(() -> plan.process().entrypoint().isPresent()
                                 ? Optional.empty()
-                                : image.map(own -> own.process().command()))));
+                                : image.map(
+                                        configuration -> configuration.process().command()))));
         node.put("Image", ContainerDetails.image(container));
         ObjectNode volumes = volumes(details, image);
         node.set("Volumes", volumes.isEmpty() ? JsonNodeFactory.instance.nullNode() : volumes);
@@ -419,19 +425,23 @@ public final class ContainerJson {
                 "WorkingDir",
                 plan.process()
                         .directory()
-                        .orElse(image.map(own -> own.process().directory()).orElse("")));
+                        .orElse(image.map(
+                                        configuration -> configuration.process().directory())
+                                .orElse("")));
         node.set(
                 "Entrypoint",
                 Codec.JSON.tree(plan.process()
                         .entrypoint()
-                        .or(() -> image.map(own -> own.process().entrypoint()).filter(own -> !own.isEmpty()))));
+                        .or(() -> image.map(
+                                        configuration -> configuration.process().entrypoint())
+                                .filter(words -> !words.isEmpty()))));
         details.endpoints().stream()
                 .filter(endpoint -> endpoint.network().equals(details.network()))
                 .map(EndpointSettings::mac)
                 .filter(mac -> !mac.isEmpty())
                 .forEach(mac -> node.put("MacAddress", mac));
         node.set("Labels", Codec.JSON.tree(new TreeMap<>(plan.labels())));
-        image.map(own -> own.process().stopSignal())
+        image.map(configuration -> configuration.process().stopSignal())
                 .filter(signal -> !signal.isEmpty())
                 .ifPresent(signal -> node.put("StopSignal", signal));
         plan.process().stopSignal().ifPresent(signal -> node.put("StopSignal", signal));
@@ -439,7 +449,7 @@ public final class ContainerJson {
         plan.host().health().ifPresent(health -> node.set("Healthcheck", ContainerHealth.shown(health)));
         if (details.config()
                 .healthcheck()
-                .filter(own -> own.test().equals(List.of("NONE")))
+                .filter(check -> check.test().equals(List.of("NONE")))
                 .isPresent()) {
             node.putObject("Healthcheck").putArray("Test").add("NONE");
         }
@@ -449,14 +459,14 @@ public final class ContainerJson {
     /// The anonymous volumes that the image or the user asks for.
     private static ObjectNode volumes(ContainerDetails details, Optional<ImageConfiguration> image) {
         ObjectNode volumes = JsonBodies.object();
-        image.ifPresent(own -> own.volumes().forEach(volumes::putObject));
+        image.ifPresent(configuration -> configuration.volumes().forEach(volumes::putObject));
         details.config().volumes().keySet().forEach(volumes::putObject);
         return volumes;
     }
 
     private static ObjectNode exposed(ContainerDetails details, Optional<ImageConfiguration> image) {
         ObjectNode exposed = JsonBodies.object();
-        image.ifPresent(own -> own.ports().forEach(exposed::putObject));
+        image.ifPresent(configuration -> configuration.ports().forEach(exposed::putObject));
         details.config().exposedPorts().keySet().forEach(exposed::putObject);
         return exposed;
     }
@@ -464,7 +474,8 @@ public final class ContainerJson {
     private static List<String> environment(ContainerPlan plan, Optional<ImageConfiguration> image) {
         Map<String, String> environment = new LinkedHashMap<>();
         List<String> all = new ArrayList<>(plan.process().environment());
-        all.addAll(image.map(own -> own.process().environment()).orElse(List.of()));
+        all.addAll(image.map(configuration -> configuration.process().environment())
+                .orElse(List.of()));
         for (String pair : all) {
             environment.putIfAbsent(pair.split("=", 2)[0], pair);
         }

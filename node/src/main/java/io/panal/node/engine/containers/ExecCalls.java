@@ -92,7 +92,9 @@ public final class ExecCalls {
     synchronized List<String> of(String container) {
         return asked.values().stream()
                 .filter(exec -> exec.container().equals(container)
-                        && exec.started().filter(own -> own.code().isEmpty()).isPresent())
+                        && exec.started()
+                                .filter(execution -> execution.code().isEmpty())
+                                .isPresent())
                 .map(Asked::id)
                 .toList();
     }
@@ -105,7 +107,7 @@ public final class ExecCalls {
             asked.values().stream()
                     .filter(old -> old.failure().isPresent()
                             || old.started()
-                                    .filter(own -> own.code().isPresent())
+                                    .filter(execution -> execution.code().isPresent())
                                     .isPresent())
                     .findFirst()
                     .map(Asked::id)
@@ -186,7 +188,9 @@ public final class ExecCalls {
         Asked exec = require(call.name("id"));
         Container _ = active(exec.container());
         if (exec.isTried()) {
-            boolean runs = exec.started().filter(own -> own.code().isEmpty()).isPresent();
+            boolean runs = exec.started()
+                    .filter(execution -> execution.code().isEmpty())
+                    .isPresent();
             throw new HttpRefusal(
                     409, "exec command %s %s".formatted(exec.id(), runs ? "is already running" : "has already run"));
         }
@@ -344,11 +348,17 @@ public final class ExecCalls {
         List<String> arguments = new ArrayList<>(exec.plan().arguments());
         ObjectNode node = JsonBodies.object();
         node.put("ID", exec.id());
-        node.put("Running", exec.started().filter(own -> own.code().isEmpty()).isPresent());
+        node.put(
+                "Running",
+                exec.started().filter(execution -> execution.code().isEmpty()).isPresent());
         int code = exec.failure()
-                .orElseGet(() -> exec.started().map(own -> own.code().orElse(0)).orElse(0));
+                .orElseGet(() -> exec.started()
+                        .map(execution -> execution.code().orElse(0))
+                        .orElse(0));
         boolean over = exec.failure().isPresent()
-                || exec.started().filter(own -> own.code().isPresent()).isPresent();
+                || exec.started()
+                        .filter(execution -> execution.code().isPresent())
+                        .isPresent();
         if (over) {
             node.put("ExitCode", code);
         } else {

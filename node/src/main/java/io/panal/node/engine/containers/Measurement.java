@@ -12,7 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param hostNanos  CPU time of the whole host, all cores together
 /// @param hostMemory memory of the daemon's host in bytes
 /// @param traffic    by interface
-record Measurement(Statistics own, long hostNanos, long hostMemory, SortedMap<String, InterfaceCounters> traffic) {
+record Measurement(
+        Statistics container, long hostNanos, long hostMemory, SortedMap<String, InterfaceCounters> traffic) {
     /// Fields that the API lists beside bytes and requests; present kernels count none of them.
     private static final List<String> UNCOUNTED = List.of(
             "io_queue_recursive",
@@ -43,9 +44,9 @@ record Measurement(Statistics own, long hostNanos, long hostMemory, SortedMap<St
     }
 
     private void describePids(ObjectNode node) {
-        node.put("current", own.pids());
-        if (own.pidsLimit() > 0 && own.pidsLimit() < UNLIMITED) {
-            node.put("limit", own.pidsLimit());
+        node.put("current", container.pids());
+        if (container.pidsLimit() > 0 && container.pidsLimit() < UNLIMITED) {
+            node.put("limit", container.pidsLimit());
         }
     }
 
@@ -53,11 +54,11 @@ record Measurement(Statistics own, long hostNanos, long hostMemory, SortedMap<St
         describeMoved(
                 node,
                 "io_service_bytes_recursive",
-                now.map(measured -> measured.own.blocks().bytes()));
+                now.map(measured -> measured.container.blocks().bytes()));
         describeMoved(
                 node,
                 "io_serviced_recursive",
-                now.map(measured -> measured.own.blocks().requests()));
+                now.map(measured -> measured.container.blocks().requests()));
         UNCOUNTED.forEach(name -> describeMoved(node, name, now.map(_ -> List.of())));
     }
 
@@ -78,7 +79,7 @@ record Measurement(Statistics own, long hostNanos, long hostMemory, SortedMap<St
 
     private static void describeProcessor(ObjectNode node, Optional<Measurement> measured) {
         ObjectNode usage = node.putObject("cpu_usage");
-        Optional<Statistics.Processor> processor = measured.map(one -> one.own.processor());
+        Optional<Statistics.Processor> processor = measured.map(one -> one.container.processor());
         usage.put("total_usage", processor.map(Statistics.Processor::nanos).orElse(0L));
         List<Long> cores = processor.map(Statistics.Processor::coreNanos).orElse(List.of());
         if (!cores.isEmpty()) {
@@ -105,12 +106,12 @@ record Measurement(Statistics own, long hostNanos, long hostMemory, SortedMap<St
     }
 
     private void describeMemory(ObjectNode node) {
-        node.put("usage", own.memory().bytes());
-        if (own.memory().mostBytes() > 0) {
-            node.put("max_usage", own.memory().mostBytes());
+        node.put("usage", container.memory().bytes());
+        if (container.memory().mostBytes() > 0) {
+            node.put("max_usage", container.memory().mostBytes());
         }
         ObjectNode details = node.putObject("stats");
-        new TreeMap<>(own.memory().details()).forEach(details::put);
-        node.put("limit", Math.min(own.memory().limitBytes(), hostMemory));
+        new TreeMap<>(container.memory().details()).forEach(details::put);
+        node.put("limit", Math.min(container.memory().limitBytes(), hostMemory));
     }
 }

@@ -84,7 +84,7 @@ public final class StatisticsCalls {
         List<String> command = new ArrayList<>(List.of("ps"));
         String asked = call.query().text("ps_args");
         command.addAll(Arrays.asList((asked.isEmpty() ? "-ef" : asked).strip().split("\\s+")));
-        Set<String> own =
+        Set<String> pids =
                 containers.pids(container.id()).stream().map(String::valueOf).collect(Collectors.toSet());
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream output = process.getInputStream()) {
@@ -92,7 +92,7 @@ public final class StatisticsCalls {
             String first = line(output).orElse("");
             List<String> titles = List.of(first.strip().split("\\s+"));
             ObjectNode node = JsonBodies.object();
-            node.set("Processes", processes(output, titles, own));
+            node.set("Processes", processes(output, titles, pids));
             node.set("Titles", Codec.JSON.tree(titles));
             if (process.waitFor() != 0 || first.isEmpty()) {
                 throw new HttpRefusal(500, "error running ps: " + first);
@@ -220,6 +220,6 @@ public final class StatisticsCalls {
     }
 
     private static String at(Optional<Measurement> measured) {
-        return measured.map(one -> one.own().at().toString()).orElse(NEVER);
+        return measured.map(one -> one.container().at().toString()).orElse(NEVER);
     }
 }

@@ -29,12 +29,12 @@ public final class VolumeCalls {
 
     private final Volumes volumes;
     private final Containers containers;
-    private final ContainerVolumes own;
+    private final ContainerVolumes containerVolumes;
     private final EventFeed events;
 
-    public VolumeCalls(Volumes volumes, ContainerVolumes own, Containers containers, EventFeed events) {
+    public VolumeCalls(Volumes volumes, ContainerVolumes containerVolumes, Containers containers, EventFeed events) {
         this.volumes = volumes;
-        this.own = own;
+        this.containerVolumes = containerVolumes;
         this.containers = containers;
         this.events = events;
     }
@@ -58,7 +58,7 @@ public final class VolumeCalls {
             if (filters.pattern("name", volume.name())
                     && filters.labels("label", volume.labels())
                     && filters.exact("driver", "local")
-                    && dangling.map(own -> own != isUsed).orElse(true)) {
+                    && dangling.map(isDangling -> isDangling != isUsed).orElse(true)) {
                 list.add(shown(volume));
             }
         }
@@ -83,7 +83,7 @@ public final class VolumeCalls {
         String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
         var wish = new Volumes.Wish(name, body.driver(), body.driverOpts(), "");
         HostRequests.checkLabels(body.labels());
-        JsonBodies.json(call, 201, shown(own.ensure(wish, body.labels())));
+        JsonBodies.json(call, 201, shown(containerVolumes.ensure(wish, body.labels())));
     }
 
     /// @throws HttpRefusal if such a volume is impossible
@@ -114,11 +114,11 @@ public final class VolumeCalls {
         if (!users.isEmpty()) {
             throw new HttpRefusal(409, "remove %s: volume is in use - [%s]".formatted(name, String.join(", ", users)));
         }
-        Optional<String> pinned = own.refusal(name);
+        Optional<String> pinned = containerVolumes.refusal(name);
         if (pinned.isPresent()) {
             throw new HttpRefusal(409, "remove %s: %s".formatted(name, pinned.get()));
         }
-        own.removeOnPurpose(name);
+        containerVolumes.removeOnPurpose(name);
         JsonBodies.empty(call, 204);
     }
 
@@ -136,9 +136,9 @@ public final class VolumeCalls {
                     && volume.options().isEmpty()
                     && (all || Volumes.isUnnamed(volume.name()))
                     && pruned.fits(volume.labels(), Instant.EPOCH)
-                    && own.refusal(volume.name()).isEmpty()) {
+                    && containerVolumes.refusal(volume.name()).isEmpty()) {
                 reclaimed += volume.bytes();
-                own.removeOnPurpose(volume.name());
+                containerVolumes.removeOnPurpose(volume.name());
                 deleted.add(volume.name());
             }
         }

@@ -34,10 +34,10 @@ final class Ancestry {
             if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED)) {
                 cached.add(id(each));
             }
-            List<String> own = steps(history);
-            steps.put(id(each), own);
-            if (!own.isEmpty()) {
-                images.putIfAbsent(own.getLast(), each);
+            List<String> imageSteps = steps(history);
+            steps.put(id(each), imageSteps);
+            if (!imageSteps.isEmpty()) {
+                images.putIfAbsent(imageSteps.getLast(), each);
             }
         }
         all.forEach(each -> parent(each).map(Ancestry::id).ifPresent(parents::add));

@@ -138,7 +138,7 @@ public final class CommitCalls {
             throw new HttpRefusal(
                     501, "importing from a URL is not supported; download it and give it to docker import -");
         }
-        Platform platform = Platforms.asked(call).orElse(BuildPlatform.OWN);
+        Platform platform = Platforms.asked(call).orElse(BuildPlatform.NATIVE);
         if (!platform.os().equals(Platform.here().os())) {
             throw new HttpRefusal(400, "operating system is not supported: this host stores only images for linux");
         }

@@ -102,7 +102,8 @@ public final class ImageCalls {
         SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
         for (ImageJson.Shown shown : all) {
             boolean fits = filters.labels("label", shown.image().configuration().labels())
-                    && dangling.map(own -> own == shown.tags().isEmpty()).orElse(true)
+                    && dangling.map(isDangling -> isDangling == shown.tags().isEmpty())
+                            .orElse(true)
                     && (wanted.isEmpty() || !shown.matching(patterns).names().isEmpty());
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
@@ -112,11 +113,11 @@ public final class ImageCalls {
             }
         }
         JsonBodies.list(call, listed, shown -> {
-            List<Container> own = users.of(shown.image());
-            ObjectNode node = ImageJson.listed(shown.matching(patterns), own.size(), ancestry.parent(shown));
+            List<Container> containers = users.of(shown.image());
+            ObjectNode node = ImageJson.listed(shown.matching(patterns), containers.size(), ancestry.parent(shown));
             node.set("Descriptor", manifests.target(shown.image()));
             if (asked.manifests()) {
-                node.set("Manifests", manifests.all(shown.image(), own));
+                node.set("Manifests", manifests.all(shown.image(), containers));
             }
             if (asked.sharedSize()) {
                 node.put("SharedSize", shared.bytesOf(shown.image()));
@@ -248,13 +249,14 @@ public final class ImageCalls {
         }
         try {
             for (Map.Entry<Reference, StoredImage> each : found.entrySet()) {
-                Reference own = each.getKey();
-                Descriptor pushed = images.push(own, each.getValue(), RegistryCalls.credentials(call), lines::accept);
+                Reference reference = each.getKey();
+                Descriptor pushed =
+                        images.push(reference, each.getValue(), RegistryCalls.credentials(call), lines::accept);
                 lines.aside(JsonBodies.object()
-                        .put("Tag", own.selector())
+                        .put("Tag", reference.selector())
                         .put("Digest", pushed.digest().toString())
                         .put("Size", pushed.size()));
-                publish("push", own.familiar(), own.familiarName());
+                publish("push", reference.familiar(), reference.familiarName());
             }
             lines.close();
         } catch (IOException failure) {
@@ -363,7 +365,7 @@ public final class ImageCalls {
             Optional<ImageJson.Shown> parent = new Ancestry(store, left).parent(next.get());
             left.remove(next.get());
             Ancestry others = new Ancestry(store, left);
-            next = parent.filter(own -> own.isStep() && !others.hasChildren(own));
+            next = parent.filter(above -> above.isStep() && !others.hasChildren(above));
             if (next.isPresent() && !users.of(next.get().image()).isEmpty()) {
                 next = Optional.empty();
             }

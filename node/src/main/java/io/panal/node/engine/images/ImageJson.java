@@ -111,7 +111,7 @@ public final class ImageJson {
     }
 
     private static String id(Optional<Shown> image) {
-        return image.map(own -> own.image().configuration().id()).orElse("");
+        return image.map(shown -> shown.image().configuration().id()).orElse("");
     }
 
     private static JsonNode labels(ImageConfiguration image) {
@@ -148,8 +148,10 @@ public final class ImageJson {
     /// The image's own comment, or that of its last step.
     private static String comment(JsonNode source) {
         JsonNode history = source.path("history");
-        String own = source.path("comment").asString("");
-        return own.isEmpty() ? history.path(history.size() - 1).path("comment").asString("") : own;
+        String comment = source.path("comment").asString("");
+        return comment.isEmpty()
+                ? history.path(history.size() - 1).path("comment").asString("")
+                : comment;
     }
 
     private static void said(ObjectNode node, String key, String text) {

@@ -52,10 +52,10 @@ public record ManifestJson(LocalImages images) {
     }
 
     /// `ImageManifestDescriptor` of a container: the manifest of its image.
-    public static ObjectNode own(ImageStore store, StoredImage image) throws ContainersException {
+    public static ObjectNode descriptor(ImageStore store, StoredImage image) throws ContainersException {
         ImageManifest manifest = store.manifest(image);
         ObjectNode node = node(manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
-        node.set("platform", shown(RequestedPlatforms.own(image)));
+        node.set("platform", shown(RequestedPlatforms.platformOf(image)));
         return node;
     }
 
@@ -64,12 +64,12 @@ public record ManifestJson(LocalImages images) {
     /// @param users containers that use the image
     ArrayNode all(StoredImage image, List<Container> users) throws IOException {
         ArrayNode all = JsonBodies.object().putArray("Manifests");
-        ImageManifest own = images.store().manifest(image);
+        ImageManifest manifest = images.store().manifest(image);
         byte[] document = images.store().readAll(image.digest());
         Descriptor root = images.descriptor(image);
         if (Manifest.parse(document, root.mediaType()) instanceof Manifest.Index index) {
             for (Descriptor each : index.manifests()) {
-                boolean isOwn = each.digest().toString().equals(own.digest());
+                boolean isOwn = each.digest().toString().equals(manifest.digest());
                 ObjectNode node = add(all, each, isOwn);
                 if (each.annotations().containsKey(SUBJECT)) {
                     node.put(
@@ -80,13 +80,13 @@ public record ManifestJson(LocalImages images) {
                     node.putObject("AttestationData")
                             .put("For", each.annotations().getOrDefault(SUBJECT, ""));
                 } else if (isOwn) {
-                    describe(node, image, own, users);
+                    describe(node, image, manifest, users);
                 } else {
                     describe(node, each.platform().orElse(Platform.here()), 0, 0);
                 }
             }
         } else {
-            describe(add(all, root, true), image, own, users);
+            describe(add(all, root, true), image, manifest, users);
         }
         return all;
     }
@@ -109,13 +109,13 @@ public record ManifestJson(LocalImages images) {
         return data;
     }
 
-    private void describe(ObjectNode node, StoredImage image, ImageManifest own, List<Container> users)
+    private void describe(ObjectNode node, StoredImage image, ImageManifest manifest, List<Container> users)
             throws IOException {
-        long content = own.sizeBytes() + images.store().source(image).length;
+        long content = manifest.sizeBytes() + images.store().source(image).length;
         for (ImageLayer layer : images.store().layers(image)) {
             content += layer.sizeBytes();
         }
-        ObjectNode data = describe(node, RequestedPlatforms.own(image), content, image.sizeBytes());
+        ObjectNode data = describe(node, RequestedPlatforms.platformOf(image), content, image.sizeBytes());
         users.forEach(user -> data.withArrayProperty("Containers").add(user.id()));
     }
 }

@@ -38,24 +38,24 @@ public final class Platforms {
     }
 
     static void check(Platform asked, StoredImage image, String name) throws HttpRefusal {
-        Platform own = of(image);
-        if (!own.architecture().isEmpty() && !asked.runs(own)) {
+        Platform actual = of(image);
+        if (!actual.architecture().isEmpty() && !asked.runs(actual)) {
             throw new HttpRefusal(
                     404,
                     "image with reference %s was found but its platform (%s) does not match the specified platform (%s)"
-                            .formatted(ImageNames.familiar(name), own, asked));
+                            .formatted(ImageNames.familiar(name), actual, asked));
         }
     }
 
     /// The client's warning about an image that this host may not be able to run.
     public static Optional<String> warning(Call call, StoredImage image) throws HttpRefusal {
-        Platform own = of(image);
+        Platform actual = of(image);
         return asked(call).isPresent()
-                        || own.architecture().isEmpty()
-                        || Platform.here().runs(own)
+                        || actual.architecture().isEmpty()
+                        || Platform.here().runs(actual)
                 ? Optional.empty()
                 : Optional.of(
                         "The requested image's platform (%s) does not match the detected host platform (%s) and no specific platform was requested"
-                                .formatted(Printable.line(own.toString()), Platform.here()));
+                                .formatted(Printable.line(actual.toString()), Platform.here()));
     }
 }

@@ -14,7 +14,7 @@ final class RequestedPlatforms {
     /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
     static void require(StoredImage image, String name, Iterable<PlatformSpec> wanted) throws HttpRefusal {
         for (PlatformSpec each : wanted) {
-            if (!platform(each).runs(own(image))) {
+            if (!platform(each).runs(platformOf(image))) {
                 throw new HttpRefusal(
                         404,
                         "image with reference %s was found but does not provide the specified platform (%s)"
@@ -31,7 +31,7 @@ final class RequestedPlatforms {
         return new Platform(wanted.os(), wanted.architecture(), wanted.variant());
     }
 
-    static Platform own(StoredImage image) {
+    static Platform platformOf(StoredImage image) {
         return new Platform(
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
     }

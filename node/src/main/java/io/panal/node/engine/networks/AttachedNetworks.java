@@ -79,7 +79,7 @@ public final class AttachedNetworks {
         }
         Optional<String> name = view().flatMap(state -> state.networks().find(new Id<>(id)))
                 .map(network -> network.spec().name());
-        name.ifPresent(own -> names.put(id, own));
+        name.ifPresent(given -> names.put(id, given));
         return name.orElse(id);
     }
 

@@ -97,10 +97,11 @@ final class LocalNetworkJson {
         return node;
     }
 
-    static ObjectNode shown(BuiltInNetworks.Own own, ObjectNode users, LocalNetworks local) throws IOException {
-        ObjectNode node = base(own.name(), own.id(), own.driver());
+    static ObjectNode shown(BuiltInNetworks.Own network, ObjectNode users, LocalNetworks local) throws IOException {
+        ObjectNode node = base(network.name(), network.id(), network.driver());
         node.set("Containers", users);
-        Optional<Cidr> outside = own.name().equals(BuiltInNetworks.GATEWAY) ? local.gatewayAddress() : Optional.empty();
+        Optional<Cidr> outside =
+                network.name().equals(BuiltInNetworks.GATEWAY) ? local.gatewayAddress() : Optional.empty();
         if (outside.isPresent()) {
             ObjectNode config =
                     node.withObjectProperty("IPAM").withArrayProperty("Config").addObject();

@@ -151,9 +151,9 @@ public final class NetworkCalls {
                 add(list, LocalNetworkJson.shown(network, JsonBodies.object()), filters);
             }
         }
-        for (BuiltInNetworks.Own own : builtIn.all()) {
+        for (BuiltInNetworks.Own network : builtIn.all()) {
             if (ClusterNetworkCalls.isAsAsked(filters, false)) {
-                add(list, LocalNetworkJson.shown(own, users(own.name()), local), filters);
+                add(list, LocalNetworkJson.shown(network, users(network.name()), local), filters);
             }
         }
         JsonBodies.json(call, 200, list);
@@ -173,17 +173,18 @@ public final class NetworkCalls {
         }
         Optional<BuiltInNetworks.Own> found = builtIn.called(name);
         boolean hasStatus = call.version().isAtLeast(WITH_STATUS);
-        Optional<ObjectNode> own = found.isPresent()
+        Optional<ObjectNode> localJson = found.isPresent()
                 ? Optional.of(
                         LocalNetworkJson.shown(found.get(), users(found.get().name()), local))
                 : Optional.empty();
-        if (own.isEmpty() && !scope.equals("swarm")) {
-            own = local(name).map(network -> shown(network, hasStatus));
+        if (localJson.isEmpty() && !scope.equals("swarm")) {
+            localJson = local(name).map(network -> shown(network, hasStatus));
         }
         Optional<View> view = view();
         Optional<Network> shared = view.flatMap(state -> Lookup.networkCalled(state, name));
         Optional<Network> known = view.isPresent() ? Optional.empty() : known(name);
-        boolean ownFirst = own.isPresent() && shared.map(Network::isPredefined).orElse(true);
+        boolean ownFirst =
+                localJson.isPresent() && shared.map(Network::isPredefined).orElse(true);
         if (view.isPresent() && shared.isPresent() && !scope.equals("local") && !(ownFirst && scope.isEmpty())) {
             Network network = shared.get();
             ObjectNode users = users(
@@ -196,8 +197,8 @@ public final class NetworkCalls {
                 node.set("Status", LocalNetworkJson.status(OverlayJson.subnetUsage(view.get(), network)));
             }
             JsonBodies.json(call, 200, node);
-        } else if (own.isPresent() && !scope.equals("swarm")) {
-            JsonBodies.json(call, 200, own.get());
+        } else if (localJson.isPresent() && !scope.equals("swarm")) {
+            JsonBodies.json(call, 200, localJson.get());
         } else if (known.isPresent() && !scope.equals("local")) {
             ObjectNode node = ApiJson.network(known.get());
             node.set("Containers", users(known.get().spec().name()));
@@ -227,7 +228,7 @@ public final class NetworkCalls {
         // `default` is the network mode that stands for the default network.
         if (name.equals("default")
                 || BuiltInNetworks.predefined(name)
-                        .filter(own -> shared || !own.equals(BuiltInNetworks.GATEWAY))
+                        .filter(builtInName -> shared || !builtInName.equals(BuiltInNetworks.GATEWAY))
                         .isPresent()) {
             throw new HttpRefusal(403, "operation is not permitted on predefined %s network ".formatted(name));
         }
@@ -292,15 +293,15 @@ public final class NetworkCalls {
 
     private void remove(Call call) throws IOException {
         String name = call.name("name");
-        Optional<String> own = BuiltInNetworks.predefined(name);
-        if (own.filter(BuiltInNetworks.GATEWAY::equals).isPresent()) {
+        Optional<String> predefined = BuiltInNetworks.predefined(name);
+        if (predefined.filter(BuiltInNetworks.GATEWAY::equals).isPresent()) {
             local.removeGateway();
-            publish(NetworkIds.derived(own.get()), own.get(), "bridge", "destroy");
+            publish(NetworkIds.derived(predefined.get()), predefined.get(), "bridge", "destroy");
             JsonBodies.empty(call, 204);
             return;
         }
-        if (own.isPresent()) {
-            throw new HttpRefusal(403, "%s is a pre-defined network and cannot be removed".formatted(own.get()));
+        if (predefined.isPresent()) {
+            throw new HttpRefusal(403, "%s is a pre-defined network and cannot be removed".formatted(predefined.get()));
         }
         Optional<View> state = view();
         // The full name of a swarm's network takes precedence over the beginning of an id.

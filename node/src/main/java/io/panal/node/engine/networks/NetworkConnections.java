@@ -139,7 +139,7 @@ public final class NetworkConnections {
             }
             return details.disconnected(network);
         });
-        joined.ifPresent(own -> watch.publishNetwork(own, "disconnect", id));
+        joined.ifPresent(connection -> watch.publishNetwork(connection, "disconnect", id));
         JsonBodies.empty(call, 200);
     }
 

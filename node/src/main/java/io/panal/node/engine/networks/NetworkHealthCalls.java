@@ -40,12 +40,12 @@ public final class NetworkHealthCalls {
     /// For all nodes together; nodes that have not answered by then are reported as unreachable.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
-    private final ContainerNetworks own;
+    private final ContainerNetworks local;
     private final Swarm swarm;
     private final NodeNetworks others;
 
-    public NetworkHealthCalls(ContainerNetworks own, Swarm swarm, NodeNetworks others) {
-        this.own = own;
+    public NetworkHealthCalls(ContainerNetworks local, Swarm swarm, NodeNetworks others) {
+        this.local = local;
         this.swarm = swarm;
         this.others = others;
     }
@@ -74,7 +74,7 @@ public final class NetworkHealthCalls {
             put(node, asked.get(at), answers.get(at));
             Optional.ofNullable(cutOff.get(asked.get(at).id())).ifPresent(node.withArrayProperty("Problems")::add);
         }
-        if (own.isOpenRouter()) {
+        if (local.isOpenRouter()) {
             answer.put("OpenRouter", true);
         }
         JsonBodies.json(call, 200, answer);
@@ -93,7 +93,7 @@ public final class NetworkHealthCalls {
                         .map(node -> new Asked(
                                 node.id().value(),
                                 node.hostname(),
-                                () -> node.id().equals(self) ? own.health(mending) : others.examine(node, mending)))
+                                () -> node.id().equals(self) ? local.health(mending) : others.examine(node, mending)))
                         .toList();
     }
 
@@ -107,7 +107,7 @@ public final class NetworkHealthCalls {
                         503, "only a manager can check node %s: run this command on a manager".formatted(name));
             }
         }
-        return new Asked(id, hostname, () -> own.health(mending));
+        return new Asked(id, hostname, () -> local.health(mending));
     }
 
     private static List<Future<NetworkHealth>> answers(List<Asked> asked) throws IOException {

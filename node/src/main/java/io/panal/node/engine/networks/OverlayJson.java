@@ -78,7 +78,8 @@ final class OverlayJson {
     private static NavigableSet<Id<Node>> members(View view, Network network) {
         NavigableSet<Id<Node>> members = new TreeSet<>();
         for (Node node : view.nodes().all()) {
-            if (node.attachments().stream().anyMatch(own -> own.network().equals(network.id()))) {
+            if (node.attachments().stream()
+                    .anyMatch(attachment -> attachment.network().equals(network.id()))) {
                 members.add(node.id());
             }
         }
@@ -95,7 +96,7 @@ final class OverlayJson {
         NavigableMap<String, Service> named = new TreeMap<>();
         for (Service service : view.services().all()) {
             boolean hasAddress = service.endpoint().virtualIps().stream()
-                    .anyMatch(own -> own.networkId().equals(network.id()));
+                    .anyMatch(vip -> vip.networkId().equals(network.id()));
             if (hasAddress) {
                 named.put(service.spec().name(), service);
             }
@@ -114,8 +115,8 @@ final class OverlayJson {
         node.put(
                 "VIP",
                 service.endpoint().virtualIps().stream()
-                        .filter(own -> own.networkId().equals(network.id()))
-                        .map(own -> bare(own.addr()))
+                        .filter(vip -> vip.networkId().equals(network.id()))
+                        .map(vip -> bare(vip.addr()))
                         .findFirst()
                         .orElse("<nil>"));
         ArrayNode ports = node.putArray("Ports");
@@ -148,8 +149,8 @@ final class OverlayJson {
         node.put(
                 "EndpointIP",
                 task.networksAttachments().stream()
-                        .filter(own -> own.network().equals(network.id()))
-                        .flatMap(own -> own.addresses().stream())
+                        .filter(attachment -> attachment.network().equals(network.id()))
+                        .flatMap(attachment -> attachment.addresses().stream())
                         .map(OverlayJson::bare)
                         .findFirst()
                         .orElse(""));
@@ -158,7 +159,7 @@ final class OverlayJson {
                         "Host IP",
                         task.nodeId()
                                 .flatMap(view.nodes()::find)
-                                .map(own -> own.status().addr())
+                                .map(host -> host.status().addr())
                                 .orElse(""));
     }
 

@@ -141,12 +141,12 @@ public final class EventCalls {
         if (filters.all(type).isEmpty()) {
             return true;
         }
-        String image = event.own().getOrDefault("image", "");
+        String image = event.details().getOrDefault("image", "");
         boolean ofType = event.type().equals(type)
                 || (type.equals("image") && event.type().equals("container"));
         return ofType
                 && (filters.prefix(type, event.id())
-                        || filters.exact(type, event.own().getOrDefault("name", event.id()))
+                        || filters.exact(type, event.details().getOrDefault("name", event.id()))
                         || (type.equals("image") && filters.exact(type, image)));
     }
 }

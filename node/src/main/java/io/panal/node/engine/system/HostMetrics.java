@@ -23,7 +23,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         engine(out);
         containers(out);
         process(out);
-        own(out);
+        addDaemon(out);
     }
 
     private void engine(Exposition out) throws IOException {
@@ -88,7 +88,7 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
                 .sum();
     }
 
-    private void own(Exposition out) {
+    private void addDaemon(Exposition out) {
         Runtime heap = Runtime.getRuntime();
         out.value(Metric.PANAL_HEAP_USED_BYTES, heap.totalMemory() - heap.freeMemory());
         out.value(Metric.PANAL_HEAP_LIMIT_BYTES, heap.maxMemory());

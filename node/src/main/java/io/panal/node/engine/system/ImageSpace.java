@@ -31,7 +31,7 @@ record ImageSpace(long bytes, Map<String, Map<String, Long>> parts, Map<String, 
             }
         }
         Map<String, Integer> users = new HashMap<>();
-        parts.values().forEach(own -> own.keySet().forEach(part -> users.merge(part, 1, Integer::sum)));
+        parts.values().forEach(sizes -> sizes.keySet().forEach(part -> users.merge(part, 1, Integer::sum)));
         long bytes = store.blobBytes()
                 + unpacked.stream().mapToLong(StoredImage.Layer::sizeBytes).sum();
         return new ImageSpace(bytes, parts, users);

@@ -27,15 +27,15 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();
         Optional<Swarm.Measures> measures = swarm.measures();
-        measures.ifPresent(own -> {
+        measures.ifPresent(measured -> {
             out.family(Metric.SWARM_NODE_INFO)
-                    .sample(Map.of("node_id", membership.nodeId(), "swarm_id", own.swarmId()), 1);
+                    .sample(Map.of("node_id", membership.nodeId(), "swarm_id", measured.swarmId()), 1);
             out.value(
                     Metric.PANAL_NODE_CERTIFICATE_END_SECONDS,
-                    own.certificateEnd().getEpochSecond());
+                    measured.certificateEnd().getEpochSecond());
             out.value(
                     Metric.PANAL_SWARM_ROOT_CERTIFICATE_END_SECONDS,
-                    own.rootEnd().getEpochSecond());
+                    measured.rootEnd().getEpochSecond());
             out.value(Metric.PANAL_PROXY_FAILING, proxies.ownProblem().isPresent() ? 1 : 0);
         });
         out.value(Metric.SWARM_NODE_MANAGER, membership.control() ? 1 : 0);
