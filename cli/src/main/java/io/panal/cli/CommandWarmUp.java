@@ -172,7 +172,7 @@ public final class CommandWarmUp {
         for (String head = head(in); !head.isEmpty(); head = head(in)) {
             boolean headOnly = head.startsWith("HEAD");
             byte[] body =
-                    (headOnly ? "" : answer(head.substring(0, head.indexOf('\r')))).getBytes(StandardCharsets.UTF_8);
+                    (headOnly ? "" : respond(head.substring(0, head.indexOf('\r')))).getBytes(StandardCharsets.UTF_8);
             String start = "HTTP/1.1 200 OK\r\nApi-Version: 1.41\r\nContent-Length: " + body.length + "\r\n\r\n";
             out.write(start.getBytes(StandardCharsets.US_ASCII));
             out.write(body);
@@ -198,7 +198,7 @@ public final class CommandWarmUp {
         return head.toString();
     }
 
-    private static String answer(String request) {
+    private static String respond(String request) {
         if (request.contains("/nodes/")) {
             return NODE;
         }

@@ -45,7 +45,7 @@ final class Commands implements Subcommand.Lookup {
     public Optional<Subcommand> find(String name) {
         Subcommand subcommand = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
-            case "__complete" -> new ShellCompletion(commandLine).answer();
+            case "__complete" -> new ShellCompletion(commandLine).responder();
             case "alert" -> AlertCommands.group();
             case "user" -> UserCommands.group();
             case "whoami" -> UserCommands.whoami();

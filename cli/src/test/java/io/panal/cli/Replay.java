@@ -65,7 +65,7 @@ final class Replay implements AutoCloseable {
                         ? new byte[0]
                         : in.readNBytes(Integer.parseInt(head.substring(length + 16, head.indexOf('\r', length))));
                 String[] line = head.substring(0, head.indexOf('\r')).split(" ");
-                out.write(answer(line[0], line[1], new String(body, StandardCharsets.UTF_8)));
+                out.write(respond(line[0], line[1], new String(body, StandardCharsets.UTF_8)));
                 out.flush();
             }
         } catch (IOException hungUp) {
@@ -85,7 +85,7 @@ final class Replay implements AutoCloseable {
         return head.toString();
     }
 
-    private synchronized byte[] answer(String method, String target, String body) throws IOException {
+    private synchronized byte[] respond(String method, String target, String body) throws IOException {
         int found = -1;
         for (int i = 0; i < used.length; i++) {
             JsonObject request = exchanges.get(i).tree("request");

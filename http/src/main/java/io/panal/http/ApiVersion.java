@@ -30,8 +30,8 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
     }
 
     /// Whether this is version 1.`minor` or newer.
-    public boolean isAtLeast(int minorWanted) {
-        return compareTo(new ApiVersion(1, minorWanted)) >= 0;
+    public boolean isAtLeast(int leastMinor) {
+        return compareTo(new ApiVersion(1, leastMinor)) >= 0;
     }
 
     @Override

@@ -179,13 +179,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String message) {
         byte[] body = ErrorBody.of(message);
-        var answer = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
-        fixedHeaders.forEach((name, value) -> answer.headers().set(name, value));
-        answer.headers()
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+        fixedHeaders.forEach((name, value) -> response.headers().set(name, value));
+        response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, Exchange.JSON)
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
                 .set(HttpHeaderNames.CONNECTION, "close");
-        context.channel().writeAndFlush(answer).addListener(_ -> closeSoon(context, LINGER));
+        context.channel().writeAndFlush(response).addListener(_ -> closeSoon(context, LINGER));
     }
 
     private void discard(ChannelHandlerContext context, HttpObject part) {
@@ -318,7 +318,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 exchange.abandon();
                 return;
             }
-            head.ifPresent(answer -> channel.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+            head.ifPresent(
+                    response -> channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
             channel.pipeline().remove(RequestCodec.class);
             channel.pipeline().remove(HeadWatch.class);
             cancelDeadline();

@@ -59,8 +59,8 @@ final class ConnectionLimits {
         }
 
         /// Registers the memory that the connection now needs for one purpose; this may close it.
-        void hold(Use use, long wanted) {
-            held.put(use, wanted);
+        void hold(Use use, long requested) {
+            held.put(use, requested);
             bytes.resize(leastBytes
                     + held.values().stream().mapToLong(Long::longValue).sum());
         }

@@ -8,5 +8,5 @@ public interface Endpoint {
     /// Answers a request like [Handler#handle].
     ///
     /// @param call the exchange, with the route's values
-    void answer(Call call) throws IOException;
+    void respond(Call call) throws IOException;
 }

@@ -60,7 +60,7 @@ public final class Exchange {
     private volatile boolean reusable;
     private volatile boolean outlastsInput;
     private volatile @Nullable OutboundBytes output;
-    private volatile IntConsumer onAnswer = _ -> {};
+    private volatile IntConsumer onResponse = _ -> {};
     private volatile Runnable onLeaving = () -> {};
 
     Exchange(Channel channel, Connection connection, HttpRequest request, InboundBytes body, ClientLimits limits) {
@@ -159,7 +159,7 @@ public final class Exchange {
 
     /// @param listener gets the status before the client does
     public void whenAnswered(IntConsumer listener) {
-        onAnswer = listener;
+        onResponse = listener;
     }
 
     /// Ends the connection, from any thread.
@@ -218,7 +218,7 @@ public final class Exchange {
     }
 
     /// Adds a header to the response.
-    public void answerHeader(String name, String value) {
+    public void responseHeader(String name, String value) {
         headers.put(name, value);
     }
 
@@ -306,13 +306,13 @@ public final class Exchange {
     public Duplex upgrade(String contentType) throws IOException {
         body.transferTo(OutputStream.nullOutputStream());
         begin();
-        Optional<String> wanted = header("Upgrade");
-        var status = wanted.isPresent() ? new HttpResponseStatus(101, "UPGRADED") : HttpResponseStatus.OK;
+        Optional<String> requested = header("Upgrade");
+        var status = requested.isPresent() ? new HttpResponseStatus(101, "UPGRADED") : HttpResponseStatus.OK;
         var head = head(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status));
         if (!contentType.isEmpty()) {
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         }
-        wanted.ifPresent(protocol -> head.headers()
+        requested.ifPresent(protocol -> head.headers()
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
                 .set(HttpHeaderNames.UPGRADE, protocol));
         return raw(Optional.of(head));
@@ -359,7 +359,7 @@ public final class Exchange {
     }
 
     private <T extends HttpResponse> T head(T head) {
-        onAnswer.accept(head.status().code());
+        onResponse.accept(head.status().code());
         connection.fixedHeaders().forEach((name, value) -> head.headers().set(name, value));
         headers.forEach((name, value) -> head.headers().set(name, value));
         return head;

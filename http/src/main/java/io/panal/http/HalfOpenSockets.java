@@ -75,8 +75,8 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
         }
 
         @Override
-        public long submit(IoOps wanted) {
-            EpollIoOps events = (EpollIoOps) wanted;
+        public long submit(IoOps requested) {
+            EpollIoOps events = (EpollIoOps) requested;
             // Only connections await the end of their input; a listener reports a hang-up until it is bound.
             isConnection |= events.contains(EpollIoOps.EPOLLRDHUP);
             return plain.submit(isConnection ? events.with(EpollIoOps.EPOLLERR) : events);

@@ -233,12 +233,12 @@ public final class HttpServer implements Closeable {
     }
 
     private void start(Exchange exchange) {
-        Thread thread = Thread.ofVirtual().name("http " + exchange).unstarted(() -> answer(exchange));
+        Thread thread = Thread.ofVirtual().name("http " + exchange).unstarted(() -> respond(exchange));
         exchange.whenClientLeaves(thread::interrupt);
         thread.start();
     }
 
-    private void answer(Exchange exchange) {
+    private void respond(Exchange exchange) {
         try {
             handler.handle(exchange);
             if (!exchange.isAnswered()) {

@@ -17,7 +17,7 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
     private static final List<String> REQUESTS = List.of("GET /", "HEAD ", "POST ", "PUT /", "OPTIO", "DELET");
 
     private static final int LOOKED_AT = 5;
-    private static final String ANSWER =
+    private static final String RESPONSE =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
     private final SslContext tls;
@@ -48,7 +48,7 @@ final class PlainHttpDetector extends ByteToMessageDecoder {
     private void refuse(ChannelHandlerContext context, ByteBuf arrived) {
         answered = true;
         arrived.skipBytes(arrived.readableBytes());
-        context.writeAndFlush(Unpooled.copiedBuffer(ANSWER, StandardCharsets.US_ASCII))
+        context.writeAndFlush(Unpooled.copiedBuffer(RESPONSE, StandardCharsets.US_ASCII))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 }

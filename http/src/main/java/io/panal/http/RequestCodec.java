@@ -107,8 +107,8 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
         }
 
         @Override
-        protected boolean isContentAlwaysEmpty(HttpResponse answer) {
-            return answered.equals(HttpMethod.HEAD) || super.isContentAlwaysEmpty(answer);
+        protected boolean isContentAlwaysEmpty(HttpResponse response) {
+            return answered.equals(HttpMethod.HEAD) || super.isContentAlwaysEmpty(response);
         }
     }
 }

@@ -43,7 +43,7 @@ public final class Router implements Handler {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        handle(exchange, (_, call, endpoint) -> endpoint.answer(call));
+        handle(exchange, (_, call, endpoint) -> endpoint.respond(call));
     }
 
     public void handle(Exchange exchange, Interceptor interceptor) throws IOException {

@@ -67,12 +67,12 @@ public final class WebSocket implements Closeable {
                 .map(protocol -> protocol.toLowerCase(Locale.ROOT).equals("websocket"))
                 .orElse(false);
         if (!isAsked || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
-            exchange.answerHeader("Sec-WebSocket-Version", "13");
+            exchange.responseHeader("Sec-WebSocket-Version", "13");
             throw new HttpRefusal(426, "this address needs a websocket: connect to it with version 13 of the protocol");
         }
         String key = exchange.header("Sec-WebSocket-Key")
                 .orElseThrow(() -> new HttpRefusal(400, "Sec-WebSocket-Key is missing"));
-        exchange.answerHeader("Sec-WebSocket-Accept", accepted(key.strip()));
+        exchange.responseHeader("Sec-WebSocket-Accept", accepted(key.strip()));
         return new WebSocket(exchange, exchange.upgrade(""));
     }
 
@@ -129,7 +129,7 @@ public final class WebSocket implements Closeable {
                     yield Optional.empty();
                 }
                 case CloseWebSocketFrame _ -> {
-                    answerClose();
+                    respondToClose();
                     yield Optional.empty();
                 }
                 default -> Optional.empty();
@@ -139,7 +139,7 @@ public final class WebSocket implements Closeable {
         }
     }
 
-    private void answerClose() {
+    private void respondToClose() {
         try {
             end();
         } catch (IOException _) {

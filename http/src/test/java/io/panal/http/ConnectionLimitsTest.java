@@ -155,11 +155,11 @@ class ConnectionLimitsTest {
 
     /// The server learns of a disconnection a moment later.
     private String untilServed() throws IOException {
-        String answer;
+        String response;
         do {
-            answer = ask(connect(2), HELLO);
-        } while (answer.contains("503"));
-        return answer;
+            response = ask(connect(2), HELLO);
+        } while (response.contains("503"));
+        return response;
     }
 
     @Test

@@ -178,10 +178,10 @@ class HttpServerTest {
             /broken                         | 500 | {"message":"internal error, see the daemon's log: IllegalStateException"}
             """, quoteCharacter = '`')
     void answersByPathAndVersion(String path, int status, String body) throws IOException {
-        String answer = talk(get(path));
+        String response = talk(get(path));
 
-        assertThat(answer).startsWith("HTTP/1.1 " + status + " ").contains("Api-Version: 1.52");
-        assertThat(answer.substring(answer.indexOf("\r\n\r\n") + 4).strip()).isEqualTo(body);
+        assertThat(response).startsWith("HTTP/1.1 " + status + " ").contains("Api-Version: 1.52");
+        assertThat(response.substring(response.indexOf("\r\n\r\n") + 4).strip()).isEqualTo(body);
     }
 
     @ParameterizedTest
@@ -197,10 +197,10 @@ class HttpServerTest {
             POST /echo HTTP/1.0~Host: x~Transfer-Encoding: chunked~~0~~             | 400
             """)
     void refusesWhatIsNotHttp(String request, int status) throws IOException {
-        String answer = talk(request.replace("~", "\r\n") + "\r\n\r\n");
+        String response = talk(request.replace("~", "\r\n") + "\r\n\r\n");
 
-        assertThat(answer).startsWith("HTTP/1.1 " + status + " ").contains("{\"message\":\"");
-        assertThat(answer.split("HTTP/1.1 ", -1)).as("answers").hasSize(2);
+        assertThat(response).startsWith("HTTP/1.1 " + status + " ").contains("{\"message\":\"");
+        assertThat(response.split("HTTP/1.1 ", -1)).as("answers").hasSize(2);
     }
 
     @Test

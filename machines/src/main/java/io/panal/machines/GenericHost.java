@@ -41,13 +41,13 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Fol
     }
 
     @Override
-    public Answer create(StepProgress progress) throws IOException {
+    public Readiness create(StepProgress progress) throws IOException {
         server().install(driver.software(), Software.of(site), progress.of(machine.name()));
-        return new ServerAnswer(server());
+        return new ServerReadiness(server());
     }
 
     @Override
-    public Answer start() throws IOException {
+    public Readiness start() throws IOException {
         throw unsupported("start", "Start the server itself");
     }
 
@@ -67,15 +67,15 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Fol
     }
 
     @Override
-    public Answer restart() throws IOException {
+    public Readiness restart() throws IOException {
         server().reboot();
-        return new ServerAnswer(server());
+        return new ServerReadiness(server());
     }
 
     @Override
     public void renew() throws IOException {
         server().renew();
-        new ServerAnswer(server()).await(_ -> {});
+        new ServerReadiness(server()).await(_ -> {});
     }
 
     /// Logs in as the user given at the machine's creation; ssh passes the terminal's type on.

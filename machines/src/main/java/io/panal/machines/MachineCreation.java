@@ -99,23 +99,23 @@ final class MachineCreation {
             var machine = registered(plan, lock);
             registered.run();
             progress.report(plan.name(), "Creating machine...");
-            var answer = setUp(machine, lock, progress);
+            var response = setUp(machine, lock, progress);
             // From here on the machine runs, and stays even if this command fails.
             var completed = machine.completed();
             storage.save(completed);
-            answer.await(line -> progress.report(plan.name(), line));
+            response.await(line -> progress.report(plan.name(), line));
             progress.report(plan.name(), Machines.UP);
             return completed;
         });
     }
 
-    private MachineHost.Answer setUp(Machine machine, Exclusive lock, StepProgress progress) throws IOException {
+    private MachineHost.Readiness setUp(Machine machine, Exclusive lock, StepProgress progress) throws IOException {
         var name = machine.name();
         try {
             certify(machine);
-            var answer = new Hosts(site, storage).of(machine).create(progress);
+            var response = new Hosts(site, storage).of(machine).create(progress);
             progress.report(name, "Checking connection to Docker...");
-            return answer;
+            return response;
         } catch (IOException | RuntimeException failure) {
             removal.forget(name, lock);
             throw failure;
@@ -175,8 +175,8 @@ final class MachineCreation {
     }
 
     /// The caller holds the machine's lock, so no other command works on it.
-    private void clearUnfinished(MachineName name, Optional<Machine> record, MachineName wanted) throws IOException {
-        if (record.map(Machine::complete).orElse(false) || !name.equals(wanted)) {
+    private void clearUnfinished(MachineName name, Optional<Machine> record, MachineName requested) throws IOException {
+        if (record.map(Machine::complete).orElse(false) || !name.equals(requested)) {
             throw MachineFailure.exists(name.text());
         }
         host(name).delete();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 interface MachineHost {
     /// Waits until the daemon answers a docker client.
     @FunctionalInterface
-    interface Answer {
+    interface Readiness {
         /// @param waiting gets a line for the user every ten seconds
         void await(Consumer<String> waiting) throws IOException;
     }
@@ -20,9 +20,9 @@ interface MachineHost {
     boolean isRunning() throws IOException;
 
     /// Creates the machine and starts it; its certificates are already in its folder.
-    Answer create(StepProgress progress) throws IOException;
+    Readiness create(StepProgress progress) throws IOException;
 
-    Answer start() throws IOException;
+    Readiness start() throws IOException;
 
     /// Shuts the machine down.
     void stop() throws IOException;
@@ -30,7 +30,7 @@ interface MachineHost {
     /// Cuts the machine's power.
     void kill() throws IOException;
 
-    Answer restart() throws IOException;
+    Readiness restart() throws IOException;
 
     /// Makes the running daemon use the certificates that are now in the machine's folder.
     void renew() throws IOException;

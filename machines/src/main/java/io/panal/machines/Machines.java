@@ -235,8 +235,8 @@ public final class Machines {
     /// Asks a running machine's engine for its version and role.
     public ReportedEngine engine(Machine machine, Duration timeout) throws IOException {
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
-        var answer = DaemonProbe.with(folder(machine).path()).ask(engine, "/info", timeout);
-        var facts = StoreJson.read(answer);
+        var response = DaemonProbe.with(folder(machine).path()).ask(engine, "/info", timeout);
+        var facts = StoreJson.read(response);
         if (!(facts.get("ServerVersion") instanceof String version)) {
             throw new IOException("the engine reports no version");
         }

@@ -24,7 +24,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
 
     /// The machine's network exists since the machine got its address.
     @Override
-    public Answer create(StepProgress progress) throws IOException {
+    public Readiness create(StepProgress progress) throws IOException {
         var readiness = MachineReadiness.of(machine, folder, local());
         progress.report(
                 machine.name(), "(%s) Starting namespaces at %s...".formatted(machine.name(), machine.address()));
@@ -33,7 +33,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
     }
 
     @Override
-    public Answer start() throws IOException {
+    public Readiness start() throws IOException {
         Exclusive.during(
                 new StorageLocks(site).shared(),
                 _ -> LocalHost.ensureNetwork(site, machine.plan().subnet().orElseThrow()));
@@ -57,7 +57,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
     }
 
     @Override
-    public Answer restart() throws IOException {
+    public Readiness restart() throws IOException {
         local().stop();
         return start();
     }

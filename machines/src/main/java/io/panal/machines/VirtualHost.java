@@ -51,25 +51,25 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
     }
 
     @Override
-    public Answer create(StepProgress progress) throws IOException {
+    public Readiness create(StepProgress progress) throws IOException {
         var steps = progress.of(machine.name());
         identity().prepare();
         hardware().make(steps);
         steps.accept("Starting a virtual machine at %s...".formatted(machine.address()));
-        var answer = start();
+        var response = start();
         server().install(driver.software(), Software.of(site), steps);
-        return answer;
+        return response;
     }
 
     @Override
-    public Answer start() throws IOException {
+    public Readiness start() throws IOException {
         hardware().start();
         if (!server().awaitEntry(BOOT, this::isRunning)) {
             throw new MachineFailure(
                     "the virtual machine at %s cannot be reached by SSH. The end of its kernel's output:%n%s"
                             .formatted(machine.address(), hardware().console()));
         }
-        return new ServerAnswer(server());
+        return new ServerReadiness(server());
     }
 
     @Override
@@ -86,7 +86,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
     }
 
     @Override
-    public Answer restart() throws IOException {
+    public Readiness restart() throws IOException {
         if (isRunning()) {
             stop();
         }
@@ -101,7 +101,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
                             .formatted(machine.name()));
         }
         server().renew();
-        new ServerAnswer(server()).await(_ -> {});
+        new ServerReadiness(server()).await(_ -> {});
     }
 
     @Override

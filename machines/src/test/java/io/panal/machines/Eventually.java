@@ -11,13 +11,13 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void is(String wanted, Callable<String> look) throws Exception {
+    static void is(String expected, Callable<String> look) throws Exception {
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
         var seen = look.call();
-        while (!seen.equals(wanted) && System.nanoTime() < deadline) {
+        while (!seen.equals(expected) && System.nanoTime() < deadline) {
             Thread.sleep(20);
             seen = look.call();
         }
-        assertThat(seen).isEqualTo(wanted);
+        assertThat(seen).isEqualTo(expected);
     }
 }

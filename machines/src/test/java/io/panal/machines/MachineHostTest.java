@@ -49,10 +49,10 @@ class MachineHostTest {
         }
     }
 
-    private static String setting(Lab lab, String controller, String unified, String former) throws IOException {
+    private static String setting(Lab lab, String controller, String unified, String previous) throws IOException {
         var file = Path.of("/sys/fs/cgroup", lab.site.key(), unified);
         return Files.readString(
-                        Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), former))
+                        Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), previous))
                 .strip();
     }
 

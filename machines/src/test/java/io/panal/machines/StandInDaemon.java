@@ -40,9 +40,9 @@ public final class StandInDaemon {
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
-                var wanted = context.getDefaultSSLParameters();
-                wanted.setNeedClientAuth(true);
-                parameters.setSSLParameters(wanted);
+                var desired = context.getDefaultSSLParameters();
+                desired.setNeedClientAuth(true);
+                parameters.setSSLParameters(desired);
             }
         });
         server.createContext("/", exchange -> {

@@ -397,9 +397,9 @@ public final class Daemon {
         }
     }
 
-    private void stopAfterFailure(String why) {
-        if (end.getCount() > 0 && broken.compareAndSet(Optional.empty(), Optional.of(why))) {
-            LOG.log(System.Logger.Level.ERROR, () -> "daemon cannot continue reason=" + why);
+    private void stopAfterFailure(String reason) {
+        if (end.getCount() > 0 && broken.compareAndSet(Optional.empty(), Optional.of(reason))) {
+            LOG.log(System.Logger.Level.ERROR, () -> "daemon cannot continue reason=" + reason);
             end.countDown();
             Thread.ofVirtual().name("last-resort").start(this::haltLater);
         }

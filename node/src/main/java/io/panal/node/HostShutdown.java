@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class HostShutdown {
     private static final System.Logger LOG = System.getLogger(HostShutdown.class.getName());
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
-    private static final long ANSWER_SECONDS = 2;
+    private static final long RESPONSE_SECONDS = 2;
 
     private HostShutdown() {}
 
@@ -21,7 +21,7 @@ final class HostShutdown {
     private static boolean isSystemdStopping() {
         try {
             Process asked = new ProcessBuilder("systemctl", "is-system-running").start();
-            if (!asked.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+            if (!asked.waitFor(RESPONSE_SECONDS, TimeUnit.SECONDS)) {
                 asked.destroyForcibly();
                 return false;
             }

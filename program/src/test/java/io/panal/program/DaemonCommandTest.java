@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 class DaemonCommandTest {
     @Test
     void eachKeyOfTheFileHasItsFlag() {
-        List<String> wanted = new ArrayList<>(List.of("config-file string", "validate "));
+        List<String> expected = new ArrayList<>(List.of("config-file string", "validate "));
         for (Key key : Keys.ALL) {
-            wanted.add(key.flag() + " " + key.form().flagType());
+            expected.add(key.flag() + " " + key.form().flagType());
         }
         CommandUsage usage = CommandUsage.of("panal daemon", "", "", DaemonCommand.OPTIONS, CommandUsage.Arity.NONE);
 
         assertThat(usage.flags().stream().map(flag -> flag.name() + " " + flag.type()))
-                .containsExactlyInAnyOrderElementsOf(wanted);
+                .containsExactlyInAnyOrderElementsOf(expected);
         assertThat(usage.flags()).extracting(Flag::help).allMatch(help -> !help.isEmpty());
     }
 }

@@ -112,9 +112,9 @@ class FormerReleaseTest {
         return daemon.ask(daemon.socket(), words.split(" "));
     }
 
-    private static void await(DaemonProcess daemon, Supplier<String> answer, String part) throws Exception {
-        boolean _ = DaemonProcess.holds(() -> answer.get().contains(part));
-        assertThat(answer.get()).as(daemon.logged()).contains(part);
+    private static void await(DaemonProcess daemon, Supplier<String> response, String part) throws Exception {
+        boolean _ = DaemonProcess.holds(() -> response.get().contains(part));
+        assertThat(response.get()).as(daemon.logged()).contains(part);
     }
 
     /// Containers' records name the daemon's directories, so these are mounted where they were.

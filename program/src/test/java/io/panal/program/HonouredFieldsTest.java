@@ -126,7 +126,7 @@ class HonouredFieldsTest {
         }
         rows.forEach(row -> join(request, row.json()));
         String body = request.toString().replace("$PLACE", place.toString()).replace("$DISK", disk);
-        String answers = first.isUpdate()
+        String responses = first.isUpdate()
                 ? daemon.send("POST", "/containers/%s/update".formatted(first.container()), body)
                 : create(first.container(), body);
         Map<Row, String> said = inside(first.container(), rows);
@@ -134,15 +134,15 @@ class HonouredFieldsTest {
             String output = row.isInside()
                     ? said.get(row)
                     : onHost(row.container(), row.command().substring(ON_HOST.length()));
-            SEEN.put(row, output + "\n" + answers);
+            SEEN.put(row, output + "\n" + responses);
         }
     }
 
     /// @return the bodies of the answers
     private static String create(String name, String body) {
-        String answers = daemon.send("POST", "/containers/create?name=" + name, body)
+        String responses = daemon.send("POST", "/containers/create?name=" + name, body)
                 + daemon.send("POST", "/containers/%s/start".formatted(name), "");
-        return answers.lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
+        return responses.lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
     }
 
     private static void join(ObjectNode into, ObjectNode part) {

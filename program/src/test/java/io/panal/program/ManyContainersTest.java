@@ -93,8 +93,8 @@ class ManyContainersTest {
             run(first, PREPARE + LABEL);
             try (var clients = Executors.newFixedThreadPool(8)) {
                 Callable<String> create = () -> create(first);
-                for (Future<String> answer : clients.invokeAll(Collections.nCopies(MANY, create))) {
-                    assertThat(answer.get()).startsWith("HTTP/1.1 201 ");
+                for (Future<String> response : clients.invokeAll(Collections.nCopies(MANY, create))) {
+                    assertThat(response.get()).startsWith("HTTP/1.1 201 ");
                 }
             }
             first.signal("TERM");

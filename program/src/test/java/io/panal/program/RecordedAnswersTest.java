@@ -56,9 +56,9 @@ class RecordedAnswersTest {
     }
 
     static List<String> files() throws IOException {
-        String wanted = System.getProperty("panal.compare", USUAL);
-        if (!wanted.equals("all")) {
-            return List.of(wanted.split(","));
+        String expected = System.getProperty("panal.compare", USUAL);
+        if (!expected.equals("all")) {
+            return List.of(expected.split(","));
         }
         try (Stream<Path> files = Files.list(BENCH.resolve("compare/recorded"))) {
             return files.map(file -> file.getFileName().toString().replace(".txt", ""))

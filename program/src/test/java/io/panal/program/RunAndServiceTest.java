@@ -131,9 +131,9 @@ class RunAndServiceTest {
         }
     }
 
-    private static String await(Supplier<String> text, String wanted) throws InterruptedException {
-        assertThat(DaemonProcess.holds(() -> text.get().contains(wanted)))
-                .as(wanted)
+    private static String await(Supplier<String> text, String expected) throws InterruptedException {
+        assertThat(DaemonProcess.holds(() -> text.get().contains(expected)))
+                .as(expected)
                 .isTrue();
         return text.get();
     }

@@ -47,7 +47,7 @@ final class StoredForms {
             upward core.agent.Upward
             downward core.agent.Downward
             command core.manager.control.Command
-            answer core.manager.control.Answer
+            answer core.manager.control.Response
             """;
 
     private final SortedSet<String> lines = new TreeSet<>();

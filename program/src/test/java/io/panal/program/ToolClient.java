@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param version the beginning of each path, such as `/v1.44`; may be empty
 record ToolClient(DaemonProcess daemon, Path place, String version) {
-    record Answer(int status, String body) {
+    record Response(int status, String body) {
         JsonNode json() {
             assertThat(status).as(body).isBetween(200, 299);
             return Codec.JSON.parse((body.isEmpty() ? "{}" : body).getBytes(StandardCharsets.UTF_8));
@@ -39,11 +39,11 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         return (ObjectNode) Codec.JSON.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 
-    Answer get(String path) {
+    Response get(String path) {
         return send(path, List.of());
     }
 
-    Answer post(String path, JsonNode body, String... headers) {
+    Response post(String path, JsonNode body, String... headers) {
         List<String> options = new ArrayList<>(List.of("-H", "Content-Type: application/json"));
         options.addAll(List.of("--data-binary", "@" + written(body.toString())));
         Stream.of(headers).forEach(header -> options.addAll(List.of("-H", header)));
@@ -51,11 +51,11 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
     }
 
     /// dockerode sends the options of most requests twice: as the query and as the body.
-    Answer postTwice(String path, ObjectNode options, String... headers) {
+    Response postTwice(String path, ObjectNode options, String... headers) {
         return post(path + query(options), options, headers);
     }
 
-    Answer postArchive(String path, Path archive) {
+    Response postArchive(String path, Path archive) {
         return send(
                 path,
                 List.of(
@@ -83,14 +83,14 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
                 + Base64.getUrlEncoder().encodeToString(credentials.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    private Answer send(String path, List<String> options) {
+    private Response send(String path, List<String> options) {
         List<String> words = new ArrayList<>(List.of("curl", "-sSg", "-m", "180", "-w", "%{http_code}"));
         words.addAll(List.of("-H", "Expect:", "--unix-socket", daemon.socket().toString()));
         words.addAll(options);
         words.add("http://localhost" + version + path);
         String said = run(words);
         int end = said.length() - 3;
-        return new Answer(Integer.parseInt(said.substring(end)), said.substring(0, end));
+        return new Response(Integer.parseInt(said.substring(end)), said.substring(0, end));
     }
 
     private Path written(String text) {
@@ -138,9 +138,9 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         return get(path).json().at("/0/Status/ContainerStatus/ContainerID").asString();
     }
 
-    static void await(Supplier<String> text, String wanted) throws InterruptedException {
-        if (!DaemonProcess.holds(() -> text.get().contains(wanted))) {
-            assertThat(text.get()).contains(wanted);
+    static void await(Supplier<String> text, String expected) throws InterruptedException {
+        if (!DaemonProcess.holds(() -> text.get().contains(expected))) {
+            assertThat(text.get()).contains(expected);
         }
     }
 }

@@ -132,8 +132,8 @@ class ToolsTest {
     }
 
     /// Waits until a task has replaced the one with this container.
-    private static String successor(ToolClient tool, String service, String former) throws InterruptedException {
-        await(() -> host.get("/containers/%s/json".formatted(former)).body(), "\"Status\":\"exited\"");
+    private static String successor(ToolClient tool, String service, String previous) throws InterruptedException {
+        await(() -> host.get("/containers/%s/json".formatted(previous)).body(), "\"Status\":\"exited\"");
         return tool.container(service);
     }
 
@@ -223,7 +223,7 @@ class ToolsTest {
                  'EndpointSpec': {'Ports': []},
                  'UpdateConfig': {'Parallelism': 1, 'Order': 'start-first', 'FailureAction': 'rollback'}}
                 """.formatted("x".repeat(60_000)));
-        ToolClient.Answer present = tool.get("/services/blog");
+        ToolClient.Response present = tool.get("/services/blog");
         if (present.status() == 404) {
             create(tool, spec);
             return;
@@ -377,7 +377,7 @@ class ToolsTest {
     ///
     /// @param certificate name of a file, or empty
     /// @param key name of a file, or empty
-    private static ToolClient.Answer initWith(String certificate, String key, boolean isForced) {
+    private static ToolClient.Response initWith(String certificate, String key, boolean isForced) {
         ObjectNode init = object("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0:2377'}");
         init.put("ForceNewCluster", isForced)
                 .withObject("/Spec/CAConfig")
@@ -402,7 +402,7 @@ class ToolsTest {
                 "weak.pem,weak.key,weak",
                 "leaf.pem,leaf.key,not a CA")) {
             String[] parts = row.split(",", -1);
-            ToolClient.Answer refused = initWith(parts[0], parts[1], false);
+            ToolClient.Response refused = initWith(parts[0], parts[1], false);
             assertThat(refused.status()).as(row).isEqualTo(400);
             assertThat(refused.body()).contains(parts[2]);
             assertThat(host.get("/info").json().at("/Swarm/LocalNodeState").asString())

@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
@@ -26,8 +26,8 @@ final class Acknowledged {
 
     /// @param view the newest committed state
     /// @throws InvariantViolation if the state is older than the answer
-    void add(Command command, Answer answer, View view) {
-        if (!(answer instanceof Answer.Done done)) {
+    void add(Command command, Response response, View view) {
+        if (!(response instanceof Response.Done done)) {
             return;
         }
         if (view.version() < done.version()) {

@@ -1,8 +1,8 @@
 package io.panal.simulator;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HostWishes;
@@ -281,8 +281,8 @@ public final class Chaos {
     private void insist(Supplier<Optional<Command>> request) {
         Optional<Command> open = request.get();
         for (int attempt = 0; attempt < ATTEMPTS && open.isPresent(); attempt++) {
-            Answer answer = swarm.await(swarm.managers().getFirst(), open.get());
-            open = answer instanceof Answer.Done ? Optional.empty() : request.get();
+            Response response = swarm.await(swarm.managers().getFirst(), open.get());
+            open = response instanceof Response.Done ? Optional.empty() : request.get();
         }
         open.ifPresent(command -> {
             throw new InvariantViolation(

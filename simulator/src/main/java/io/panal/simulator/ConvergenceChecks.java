@@ -29,10 +29,10 @@ final class ConvergenceChecks {
                         "node %s is %s".formatted(node.hostname(), node.status().state()));
             }
         }
-        TreeSet<Id<Task>> wanted = new TreeSet<>();
+        TreeSet<Id<Task>> desired = new TreeSet<>();
         for (Service service : view.services().all()) {
             List<Task> running = running(service, view);
-            running.forEach(task -> wanted.add(task.id()));
+            running.forEach(task -> desired.add(task.id()));
             check(service, running, view, open);
         }
         drained(view, open);
@@ -42,8 +42,8 @@ final class ConvergenceChecks {
             }
         }
         TreeSet<Id<Task>> really = new TreeSet<>(swarm.running());
-        if (!really.equals(wanted)) {
-            open.add("containers run for %s, the state says %s".formatted(really, wanted));
+        if (!really.equals(desired)) {
+            open.add("containers run for %s, the state says %s".formatted(really, desired));
         }
         for (SimulatedManagerRole manager : swarm.managers()) {
             if (manager.index() != swarm.log().length()) {

@@ -27,11 +27,11 @@ final class ExtensionInvariants {
         if (!isFirst) {
             return;
         }
-        Map<String, Dependency> wanted = after.services()
+        Map<String, Dependency> desired = after.services()
                 .find(now.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
-        wanted.forEach((name, dependency) -> {
+        desired.forEach((name, dependency) -> {
             if (dependency.isRequired() && !runs(name, dependency.condition(), after)) {
                 throw new InvariantViolation(
                         "what a task depends on runs first: task %s of %s has a node, and %s does not run"
@@ -42,14 +42,14 @@ final class ExtensionInvariants {
 
     private static boolean runs(String name, Condition condition, View view) {
         Optional<Service> service = view.serviceNamed(name);
-        long wanted = service.map(Service::spec)
+        long desired = service.map(Service::spec)
                 .map(spec -> spec.mode() instanceof Mode.Replicated replicated ? replicated.count() : 1L)
                 .orElse(Long.MAX_VALUE);
         return service.stream()
                         .flatMap(parent -> view.tasksOf(parent.id()).stream())
                         .filter(task -> meets(task.status(), condition))
                         .count()
-                >= wanted;
+                >= desired;
     }
 
     private static boolean meets(TaskStatus status, Condition condition) {

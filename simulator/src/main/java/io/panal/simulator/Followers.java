@@ -97,7 +97,7 @@ final class Followers {
 
     private void call(MemberId to, Replica called, Sent sent) {
         all.network()
-                .<Sent.Answer>call(
+                .<Sent.Response>call(
                         replica.manager().machine(),
                         called.manager().machine(),
                         reply -> called.entrance()
@@ -105,7 +105,7 @@ final class Followers {
                                         replica.id().node(),
                                         () -> reply.accept(
                                                 called.take(replica.id().node(), sent))),
-                        answer -> answered(to, sent.term(), answer),
+                        response -> answered(to, sent.term(), response),
                         _ -> replica.later(SEND_AGAIN, () -> {
                             if (replica.leads(sent.term())) {
                                 of(to).isAsked = false;
@@ -114,7 +114,7 @@ final class Followers {
                         }));
     }
 
-    private void answered(MemberId by, long inTerm, Sent.Answer answer) {
+    private void answered(MemberId by, long inTerm, Sent.Response response) {
         if (!replica.leads(inTerm)) {
             return;
         }
@@ -122,16 +122,16 @@ final class Followers {
         other.isAsked = false;
         other.answered = replica.now();
         other.hasAnswered = true;
-        replica.sealing().committed(by, answer.committed());
-        if (answer.term() > replica.term()) {
-            replica.follow(answer.term(), Optional.empty());
+        replica.sealing().committed(by, response.committed());
+        if (response.term() > replica.term()) {
+            replica.follow(response.term(), Optional.empty());
             return;
         }
-        other.next = Math.min(answer.matched(), replica.copy().length());
-        if (answer.isWell()) {
-            other.matched = Math.max(other.matched, answer.matched());
+        other.next = Math.min(response.matched(), replica.copy().length());
+        if (response.isWell()) {
+            other.matched = Math.max(other.matched, response.matched());
             replica.leaderState().commit();
         }
-        send(by, !answer.isWell());
+        send(by, !response.isWell());
     }
 }

@@ -14,8 +14,8 @@ public final class ImageBehaviour {
 
     /// How one image behaves.
     public sealed interface Fate {
-        /// @param why the registry's message
-        record Refused(String why) implements Fate {}
+        /// @param reason the registry's message
+        record Refused(String reason) implements Fate {}
 
         record Exits(int code, Duration after) implements Fate {}
 
@@ -40,7 +40,7 @@ public final class ImageBehaviour {
     /// @param reference the image's name with tag and digest, as in a task
     Optional<String> refusalOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
-                .flatMap(fate -> fate instanceof Fate.Refused(String why) ? Optional.of(why) : Optional.empty());
+                .flatMap(fate -> fate instanceof Fate.Refused(String reason) ? Optional.of(reason) : Optional.empty());
     }
 
     /// When and how its process ends; empty if it keeps running.

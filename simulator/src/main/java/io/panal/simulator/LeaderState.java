@@ -115,8 +115,8 @@ final class LeaderState {
         for (int length = replica.copy().committed() + 1;
                 length <= replica.copy().length();
                 length++) {
-            int wanted = length;
-            majority = replica.isMajority(member -> followers.matched(member) >= wanted) ? length : majority;
+            int desired = length;
+            majority = replica.isMajority(member -> followers.matched(member) >= desired) ? length : majority;
         }
         if (majority > replica.copy().committed() && replica.copy().termOf(majority) == replica.term()) {
             replica.copy().commit(majority);
@@ -174,9 +174,9 @@ final class LeaderState {
     }
 
     /// Transfers the leadership to the member with the most entries.
-    void handOver(Predicate<Id<Node>> isWanted) {
+    void handOver(Predicate<Id<Node>> isEligible) {
         replica.members().stream()
-                .filter(member -> !member.equals(replica.id()) && isWanted.test(member.node()))
+                .filter(member -> !member.equals(replica.id()) && isEligible.test(member.node()))
                 .max((one, other) -> Integer.compare(followers.matched(one), followers.matched(other)))
                 .map(MemberId::node)
                 .flatMap(all::of)
@@ -205,7 +205,7 @@ final class LeaderState {
 
     void change(ManagerEffect.OfMembers order) {
         Consumer<MembershipChange.Event> ended =
-                outcome -> answer(new ManagerEvent.ChangeEnded(outcome instanceof MembershipChange.Done));
+                outcome -> respond(new ManagerEvent.ChangeEnded(outcome instanceof MembershipChange.Done));
         switch (order) {
             case ManagerEffect.CallRoll(List<Id<Node>> members) -> {
                 confirm(_ -> {});
@@ -216,7 +216,7 @@ final class LeaderState {
             case ManagerEffect.RemoveMember(Id<Node> node) -> replacement.make(MembershipChange.removing(node), ended);
             case ManagerEffect.HandOver(Id<Node> to) -> {
                 handOver(to::equals);
-                answer(new ManagerEvent.ChangeEnded(false));
+                respond(new ManagerEvent.ChangeEnded(false));
             }
         }
     }
@@ -224,13 +224,13 @@ final class LeaderState {
     private void callRoll(List<Id<Node>> members, int length, Instant end) {
         Set<Id<Node>> present = nodes(member -> followers.matched(member) >= length);
         if (Voters.isMajority(present, members) || !isReady || end.isBefore(replica.now())) {
-            answer(new ManagerEvent.RollCalled(present));
+            respond(new ManagerEvent.RollCalled(present));
         } else {
             replica.later(Replica.TICK, () -> callRoll(members, length, end));
         }
     }
 
-    private void answer(ManagerEvent event) {
+    private void respond(ManagerEvent event) {
         replica.later(Duration.ZERO, () -> {
             replica.manager().observe();
             replica.manager().hear(event);

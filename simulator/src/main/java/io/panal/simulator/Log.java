@@ -79,8 +79,8 @@ abstract class Log {
     }
 
     /// A digest of an entry's change and of all previous ones.
-    static long digest(long former, Batch batch, View after) {
-        long digest = former;
+    static long digest(long previous, Batch batch, View after) {
+        long digest = previous;
         for (Change change : batch.changes()) {
             int hash = switch (change) {
                 case Change.Put(Stored<?> object) ->

@@ -1,6 +1,6 @@
 package io.panal.simulator;
 
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,15 +50,15 @@ final class MajorityInvariant {
     }
 
     private void check() {
-        List<Answer> answers = new ArrayList<>();
-        swarm.read(leader, TIMEOUT, answers::add);
-        boolean _ = swarm.world().until(() -> !answers.isEmpty(), TIMEOUT);
+        List<Response> responses = new ArrayList<>();
+        swarm.read(leader, TIMEOUT, responses::add);
+        boolean _ = swarm.world().until(() -> !responses.isEmpty(), TIMEOUT);
         if (!swarm.log().leader().equals(Optional.of(leader))
                 || leader.term() != term
-                || answers.stream().noneMatch(Answer.Done.class::isInstance)) {
+                || responses.stream().noneMatch(Response.Done.class::isInstance)) {
             throw new InvariantViolation(
                     "a minority never disturbs the majority: %s led in term %d, answers %s; the log is %s"
-                            .formatted(leader.machine(), term, answers, swarm.log()));
+                            .formatted(leader.machine(), term, responses, swarm.log()));
         }
     }
 }

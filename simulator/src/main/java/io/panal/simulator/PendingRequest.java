@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.member.LeaderRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,12 +19,12 @@ final class PendingRequest {
     private final SimulatedManagerRole by;
     private final int life;
     private final LeaderRequest request;
-    private final Consumer<Answer> answered;
+    private final Consumer<Response> answered;
     /// The number of the current effect. Results of earlier effects are ignored.
     private int step;
 
     private PendingRequest(
-            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Answer> answered) {
+            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Response> answered) {
         this.swarm = swarm;
         this.world = swarm.world();
         this.by = by;
@@ -34,7 +34,8 @@ final class PendingRequest {
     }
 
     /// @param answered gets the answer, or is never called if the manager dies
-    static void begin(SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Answer> answered) {
+    static void begin(
+            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Response> answered) {
         new PendingRequest(swarm, by, request, answered).hear(0, new LeaderRequest.Begun());
     }
 
@@ -52,7 +53,7 @@ final class PendingRequest {
                 Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(by);
                 await(now, () -> !swarm.log().leaderSeenBy(by).equals(known), until, LeaderRequest.Waited::new);
             }
-            case LeaderRequest.End(Answer answer) -> answered.accept(answer);
+            case LeaderRequest.End(Response response) -> answered.accept(response);
         }
     }
 
@@ -69,7 +70,7 @@ final class PendingRequest {
     private void ask(int ofStep, Optional<Command> command) {
         Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(by);
         if (by.isLeading()) {
-            answer(by, command, event -> hear(ofStep, event));
+            respond(by, command, event -> hear(ofStep, event));
         } else if (leader.isEmpty() || leader.get().equals(by)) {
             hear(ofStep, new LeaderRequest.NotLed(leader.isPresent()));
         } else {
@@ -77,19 +78,19 @@ final class PendingRequest {
                     .<LeaderRequest.Event>call(
                             by.machine(),
                             leader.get().machine(),
-                            reply -> answer(leader.get(), command, reply),
+                            reply -> respond(leader.get(), command, reply),
                             event -> hear(ofStep, event),
                             refused ->
                                     hear(ofStep, refused ? new LeaderRequest.NotLed(true) : new LeaderRequest.Lost()));
         }
     }
 
-    private void answer(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
+    private void respond(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
         if (!leader.isLeading()) {
             reply.accept(
                     new LeaderRequest.NotLed(swarm.log().leaderSeenBy(leader).isPresent()));
         } else if (command.isPresent()) {
-            leader.ask(command.get(), answer -> reply.accept(new LeaderRequest.Answered(answer)));
+            leader.ask(command.get(), response -> reply.accept(new LeaderRequest.Answered(response)));
         } else {
             swarm.log()
                     .confirm(

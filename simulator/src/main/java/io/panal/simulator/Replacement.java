@@ -52,7 +52,7 @@ final class Replacement {
     /// The leadership is lost.
     void end(Optional<Id<Node>> next) {
         staged = List.of();
-        answer(new MembershipChange.NotLeader(next));
+        respond(new MembershipChange.NotLeader(next));
     }
 
     /// Makes a change while this manager leads.
@@ -63,8 +63,8 @@ final class Replacement {
     private void hear(MembershipChange change, MembershipChange.Event event, Consumer<MembershipChange.Event> done) {
         switch (change.on(event, replica.now()).getFirst()) {
             case MembershipChange.Look _ -> hear(change, seen(), done);
-            case MembershipChange.Replace(List<MemberId> present, List<MemberId> wanted) ->
-                replace(present, wanted, outcome -> hear(change, outcome, done));
+            case MembershipChange.Replace(List<MemberId> present, List<MemberId> desired) ->
+                replace(present, desired, outcome -> hear(change, outcome, done));
             case MembershipChange.Pause(Duration pause) ->
                 replica.later(pause, () -> hear(change, new MembershipChange.Paused(), done));
             case MembershipChange.End(MembershipChange.Event outcome) -> done.accept(outcome);
@@ -78,17 +78,17 @@ final class Replacement {
         return replica.role() == Role.LEADER ? ANOTHER : new MembershipChange.NotLeader(replica.leader());
     }
 
-    private void replace(List<MemberId> present, List<MemberId> wanted, Consumer<MembershipChange.Event> told) {
+    private void replace(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
         if (!replica.leaderState().isReady()) {
             told.accept(new MembershipChange.NotLeader(replica.leader()));
         } else if (!replica.copy().isSettled() || !replica.members().equals(present)) {
             told.accept(ANOTHER);
-        } else if (wanted.stream().anyMatch(member -> !present.contains(member) && !isCaughtUp(member))) {
-            stage(present, wanted, told);
+        } else if (desired.stream().anyMatch(member -> !present.contains(member) && !isCaughtUp(member))) {
+            stage(present, desired, told);
         } else {
             staged = List.of();
             asker = Optional.of(told);
-            replica.leaderState().write(new Entry.Content.Members(wanted, present));
+            replica.leaderState().write(new Entry.Content.Members(desired, present));
         }
     }
 
@@ -97,21 +97,21 @@ final class Replacement {
                 >= replica.copy().committed();
     }
 
-    private void stage(List<MemberId> present, List<MemberId> wanted, Consumer<MembershipChange.Event> told) {
-        if (!staged.equals(wanted)) {
+    private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+        if (!staged.equals(desired)) {
             stagedUntil = replica.now().plus(LONGEST_STAGING);
-            joinerKnows = newestKeyOf(wanted);
+            joinerKnows = newestKeyOf(desired);
             if (!KeyRotation.mayJoin(joinerKnows, replica.sealing().keys().newest())) {
                 told.accept(new MembershipChange.KeyMissing());
                 return;
             }
         }
-        staged = stagedUntil.isAfter(replica.now()) ? wanted : List.of();
+        staged = stagedUntil.isAfter(replica.now()) ? desired : List.of();
         replica.leaderState().followers().send(false);
         long inTerm = replica.term();
         replica.later(Replica.TICK, () -> {
-            if (replica.term() == inTerm && staged.equals(wanted)) {
-                replace(present, wanted, told);
+            if (replica.term() == inTerm && staged.equals(desired)) {
+                replace(present, desired, told);
             } else {
                 told.accept(new MembershipChange.Failed("it was given up"));
             }
@@ -132,14 +132,14 @@ final class Replacement {
     /// answer.
     void applied(Entry.Content.Members named) {
         if (named.former().isEmpty()) {
-            answer(new MembershipChange.Done());
+            respond(new MembershipChange.Done());
         } else if (replica.role() == Role.LEADER
                 && replica.copy().applied() == replica.copy().placeOfMembers() + 1) {
             replica.leaderState().write(new Entry.Content.Members(named.members(), List.of()));
         }
     }
 
-    private void answer(MembershipChange.Event outcome) {
+    private void respond(MembershipChange.Event outcome) {
         Optional<Consumer<MembershipChange.Event>> told = asker;
         asker = Optional.empty();
         told.ifPresent(asked -> asked.accept(outcome));

@@ -253,9 +253,9 @@ final class Replica {
         return !isBehind;
     }
 
-    Sent.Answer take(Id<Node> from, Sent sent) {
+    Sent.Response take(Id<Node> from, Sent sent) {
         if (sent.term() < term) {
-            return new Sent.Answer(term, false, 0, copy.committed());
+            return new Sent.Response(term, false, 0, copy.committed());
         }
         boolean isNew = !leader.equals(Optional.of(from));
         follow(sent.term(), Optional.of(from));
@@ -264,10 +264,10 @@ final class Replica {
         }
         OptionalInt taken = copy.take(sent);
         if (taken.isEmpty()) {
-            return new Sent.Answer(term, false, Math.min(copy.length(), sent.before()), copy.committed());
+            return new Sent.Response(term, false, Math.min(copy.length(), sent.before()), copy.committed());
         }
         whenWritten(copy::apply);
-        return new Sent.Answer(term, true, taken.getAsInt(), copy.committed());
+        return new Sent.Response(term, true, taken.getAsInt(), copy.committed());
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class RoleChaos {
                 .leader()
                 .ifPresent(leader -> leader.ask(
                         swarm.roleChange(machine, role),
-                        answer -> tell(answer.getClass().getSimpleName() + " " + role, machine)));
+                        response -> tell(response.getClass().getSimpleName() + " " + role, machine)));
     }
 
     private void befall(SimulatedMember member) {

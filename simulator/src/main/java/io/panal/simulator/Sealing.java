@@ -30,7 +30,7 @@ final class Sealing {
     private int knownAt;
 
     private final Map<MemberId, Integer> commits = new TreeMap<>();
-    private long wanted;
+    private long desired;
     private boolean isUnderway;
     private Instant looked = World.BEGINNING;
 
@@ -65,7 +65,7 @@ final class Sealing {
     /// The daemon starts with what is on its disk.
     void begin() {
         commits.clear();
-        wanted = 0;
+        desired = 0;
         isUnderway = false;
         snapshot.seal().ifPresent(seal -> open(seal, "the snapshot on its own disk"));
     }
@@ -130,9 +130,9 @@ final class Sealing {
     }
 
     private void rotate() {
-        long known = wanted;
+        long known = desired;
         // The member learns the state's new settings a moment later.
-        wanted = purpose();
+        desired = purpose();
         if (replica.isReady() && !isUnderway) {
             KeyRotation.next(keys.present(isKnownToAll()), known).ifPresent(step -> {
                 isUnderway = true;

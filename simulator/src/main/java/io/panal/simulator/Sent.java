@@ -36,5 +36,5 @@ record Sent(
 
     /// @param matched the number of common entries; an estimate if `isWell` is false
     /// @param committed the number of entries that the answering member knows to be committed
-    record Answer(long term, boolean isWell, int matched, int committed) {}
+    record Response(long term, boolean isWell, int matched, int committed) {}
 }

@@ -237,11 +237,11 @@ final class SharedLog extends Log {
         });
     }
 
-    private void elect(Predicate<Id<Node>> isWanted) {
+    private void elect(Predicate<Id<Node>> isEligible) {
         List<SimulatedManagerRole> candidates = voters.stream()
                 .filter(manager -> manager.machine().isUp()
                         && hasMajority(manager)
-                        && isWanted.test(manager.machine().id()))
+                        && isEligible.test(manager.machine().id()))
                 .sorted((one, other) ->
                         one.machine().name().compareTo(other.machine().name()))
                 .toList();
@@ -250,7 +250,7 @@ final class SharedLog extends Log {
         }
         SimulatedManagerRole elected =
                 candidates.get(isCalm ? 0 : world.chance().nextInt(candidates.size()));
-        leader.filter(former -> !former.equals(elected) && network.reaches(former.machine(), elected.machine()))
+        leader.filter(previous -> !previous.equals(elected) && network.reaches(previous.machine(), elected.machine()))
                 .ifPresent(SimulatedManagerRole::deposed);
         term++;
         for (Proposal lost : List.copyOf(open)) {

@@ -173,11 +173,11 @@ final class SimulatedAgent {
     }
 
     /// Uses another certificate or trusts another authority from now on, and reports this in a new session.
-    private void follow(Assignments.Trust wanted) {
-        boolean isOthers = !wanted.issuer().equals(tls.certIssuerPublicKey());
+    private void follow(Assignments.Trust desired) {
+        boolean isOthers = !desired.issuer().equals(tls.certIssuerPublicKey());
         Node.TlsInfo next =
-                new Node.TlsInfo(isOthers ? tls.trustRoot() : wanted.roots(), SimulatedKeys.SUBJECT, wanted.issuer());
-        if (!wanted.issuer().isEmpty() && !next.equals(tls)) {
+                new Node.TlsInfo(isOthers ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
+        if (!desired.issuer().isEmpty() && !next.equals(tls)) {
             tls = next;
             link.ifPresent(Link::cut);
             link = Optional.empty();

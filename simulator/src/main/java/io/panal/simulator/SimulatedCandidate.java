@@ -92,13 +92,13 @@ final class SimulatedCandidate {
     }
 
     private void asked(Ballot ballot, Consumer<Vote> reply) {
-        Runnable answer = () -> reply.accept(replica.voted(ballot));
+        Runnable response = () -> reply.accept(replica.voted(ballot));
         if (ballot.isQuestion()) {
-            preVotes.add(answer);
+            preVotes.add(response);
             hear(new Candidacy.PreVoteAsked(ballot.candidate().node()));
         } else {
             hear(new Candidacy.VoteAsked(ballot.candidate().node()));
-            answer.run();
+            response.run();
         }
     }
 
@@ -132,8 +132,8 @@ final class SimulatedCandidate {
             case Candidacy.Look _ -> replica.later(Duration.ZERO, () -> hear(seen()));
             case Candidacy.ProbeLeader(Id<Node> node) -> probe(node);
             case Candidacy.Forget(Id<Node> leader) -> replica.forget(leader);
-            case Candidacy.AnswerPreVotes _ -> {
-                preVotes.forEach(answer -> replica.later(Duration.ZERO, answer));
+            case Candidacy.RespondToPreVotes _ -> {
+                preVotes.forEach(response -> replica.later(Duration.ZERO, response));
                 preVotes.clear();
             }
             case Candidacy.StartElection _ ->
@@ -152,11 +152,11 @@ final class SimulatedCandidate {
         boolean isCarried = host.filter(other ->
                         all.network().delivers(machine, other) && all.network().delivers(other, machine))
                 .isPresent();
-        Candidacy.Answer answer = !isCarried
-                ? Candidacy.Answer.SILENT
-                : all.of(node).orElseThrow().isOpen() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
+        Candidacy.Response response = !isCarried
+                ? Candidacy.Response.SILENT
+                : all.of(node).orElseThrow().isOpen() ? Candidacy.Response.LISTENS : Candidacy.Response.REFUSES;
         replica.later(
-                isCarried ? all.network().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, answer)));
+                isCarried ? all.network().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, response)));
     }
 
     /// @param certain whether to request votes at once

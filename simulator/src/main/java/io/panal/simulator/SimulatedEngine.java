@@ -10,8 +10,9 @@ import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Query;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Response.Done;
+import io.panal.core.manager.control.Response.Unavailable;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.store.View;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class SimulatedEngine implements EngineTransport {
     private static final Pattern VERSION_PREFIX = Pattern.compile("^/v\\d+\\.\\d+");
 
     private static final String NO_LEADER =
-            Answers.NO_LEADER instanceof Answer.Unavailable(String why) ? why : "no leader";
+            Responses.NO_LEADER instanceof Unavailable(String reason) ? reason : "no leader";
 
     private final SimulatedSwarm swarm;
     private final SimulatedMachine machine;
@@ -50,7 +51,7 @@ final class SimulatedEngine implements EngineTransport {
         }
         String plain = VERSION_PREFIX.matcher(path).replaceFirst("");
         int question = plain.indexOf('?');
-        return answer(new ApiRequest(
+        return respond(new ApiRequest(
                 method,
                 Query.decode(question < 0 ? plain : plain.substring(0, question)),
                 Query.parse(question < 0 ? "" : plain.substring(question + 1)),
@@ -58,7 +59,7 @@ final class SimulatedEngine implements EngineTransport {
                 ""));
     }
 
-    private Response answer(ApiRequest request) {
+    private Response respond(ApiRequest request) {
         if (request.path().equals("/_ping")) {
             return response(200, "OK");
         }
@@ -89,7 +90,7 @@ final class SimulatedEngine implements EngineTransport {
                 .parse(request.body().getBytes(StandardCharsets.UTF_8))
                 .path("ForceNewCluster")
                 .asBoolean();
-        return isForced && swarm.beginAnew(manager) instanceof Answer.Done(String id, long _, List<String> _)
+        return isForced && swarm.beginAnew(manager) instanceof Done(String id, long _, List<String> _)
                 ? json(200, id)
                 : json(503, Map.of("message", "This node is already part of a swarm."));
     }
@@ -115,7 +116,7 @@ final class SimulatedEngine implements EngineTransport {
         String image = name.substring(0, Math.max(0, name.lastIndexOf("/json")));
         return swarm.images()
                 .refusalOf(image)
-                .map(why -> json(404, Map.of("message", why)))
+                .map(reason -> json(404, Map.of("message", reason)))
                 .orElseGet(() -> json(
                         200,
                         Map.of("Descriptor", Map.of("digest", ImageBehaviour.digest(image)), "Platforms", List.of())));

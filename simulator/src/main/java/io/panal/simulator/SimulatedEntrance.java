@@ -35,7 +35,7 @@ final class SimulatedEntrance {
         return nodes;
     }
 
-    void called(Id<Node> by, Runnable answer) {
+    void called(Id<Node> by, Runnable response) {
         if (!replica.isOpen()) {
             return;
         }
@@ -49,7 +49,7 @@ final class SimulatedEntrance {
             nodes.stream().filter(node -> !node.equals(replica.id().node())).forEach(this::inquire);
         }
         if (verdict.isAdmitted()) {
-            answer.run();
+            response.run();
         }
     }
 

@@ -6,8 +6,8 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Voters;
@@ -30,7 +30,7 @@ final class SimulatedManagerRole {
     private final World world;
     private final Log log;
     private final SimulatedMachine machine;
-    private final Map<Long, Consumer<Answer>> waiting = new TreeMap<>();
+    private final Map<Long, Consumer<Response>> waiting = new TreeMap<>();
     private final TreeMap<String, Link> sessions = new TreeMap<>();
     private Manager manager = new Manager();
     private View view = View.EMPTY;
@@ -148,7 +148,7 @@ final class SimulatedManagerRole {
         }
     }
 
-    void ask(Command command, Consumer<Answer> answered) {
+    void ask(Command command, Consumer<Response> answered) {
         requests++;
         waiting.put(requests, answered);
         hear(new ManagerEvent.Asked(requests, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
@@ -179,8 +179,8 @@ final class SimulatedManagerRole {
     private void perform(ManagerEffect effect) {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> log.propose(this, term, batch, changes);
-            case ManagerEffect.Reply(long request, Answer answer) ->
-                Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(answer));
+            case ManagerEffect.Reply(long request, Response response) ->
+                Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
             case ManagerEffect.Measured _ -> {}
@@ -222,8 +222,8 @@ final class SimulatedManagerRole {
     }
 
     private void release(Link link, Command word) {
-        ask(word, answer -> {
-            if (answer instanceof Answer.Done) {
+        ask(word, response -> {
+            if (response instanceof Response.Done) {
                 link.down(new Downward.Released());
             }
         });

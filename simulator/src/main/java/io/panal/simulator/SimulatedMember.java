@@ -118,8 +118,8 @@ final class SimulatedMember {
                 issued.minus(Duration.ofHours(1)), issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90))));
     }
 
-    private void stop(Member why) {
-        whileStopped = why;
+    private void stop(Member reason) {
+        whileStopped = reason;
         if (log().filter(Replica::isOpen).isPresent()) {
             manager.deposed();
             manager.die();
@@ -269,7 +269,7 @@ final class SimulatedMember {
                                 reply.accept(Optional.empty());
                             }
                         },
-                        answer -> answer.ifPresentOrElse(answered, () -> ended.accept(false)),
+                        response -> response.ifPresentOrElse(answered, () -> ended.accept(false)),
                         _ -> ended.accept(false));
     }
 

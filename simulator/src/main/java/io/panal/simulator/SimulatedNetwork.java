@@ -96,9 +96,9 @@ final class SimulatedNetwork {
             }
             return;
         }
-        asked.accept(answer -> {
+        asked.accept(response -> {
             if (delivers(to, from)) {
-                world.after(delay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(answer)));
+                world.after(delay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(response)));
             }
         });
     }

@@ -1,9 +1,9 @@
 package io.panal.simulator;
 
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.LeaderRequest;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
@@ -173,7 +173,7 @@ public final class SimulatedSwarm {
 
     private void askFirst(Command command) {
         SimulatedManagerRole first = managers.getFirst();
-        if (!world.until(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Answer.Done)) {
+        if (!world.until(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Response.Done)) {
             throw new IllegalStateException("the swarm cannot be formed: " + command);
         }
     }
@@ -315,7 +315,7 @@ public final class SimulatedSwarm {
     }
 
     /// Makes a manager the swarm's only one, as `init --force-new-cluster` does.
-    Answer beginAnew(SimulatedManagerRole survivor) {
+    Response beginAnew(SimulatedManagerRole survivor) {
         List<SimulatedManagerRole> others =
                 managers.stream().filter(manager -> !manager.equals(survivor)).toList();
         managers.removeAll(others);
@@ -346,52 +346,52 @@ public final class SimulatedSwarm {
     ///
     /// @return false if there is no leader to ask
     boolean catchUp(SimulatedManagerRole manager) {
-        List<Answer> answers = new ArrayList<>();
-        read(manager, READ_TIMEOUT, answers::add);
-        boolean _ = world.until(() -> !answers.isEmpty(), READ_TIMEOUT.plusSeconds(1));
-        return answers.stream().anyMatch(Answer.Done.class::isInstance);
+        List<Response> responses = new ArrayList<>();
+        read(manager, READ_TIMEOUT, responses::add);
+        boolean _ = world.until(() -> !responses.isEmpty(), READ_TIMEOUT.plusSeconds(1));
+        return responses.stream().anyMatch(Response.Done.class::isInstance);
     }
 
     /// Updates a manager's state to the leader's.
     ///
     /// @throws InvariantViolation if something that was acknowledged before is missing then
-    void read(SimulatedManagerRole manager, Duration timeout, Consumer<Answer> answered) {
+    void read(SimulatedManagerRole manager, Duration timeout, Consumer<Response> answered) {
         long known = acknowledged.newest();
         long copy = manager.copies();
-        PendingRequest.begin(this, manager, LeaderRequest.toCatchUp(world.now().plus(timeout)), answer -> {
-            if (answer instanceof Answer.Done
+        PendingRequest.begin(this, manager, LeaderRequest.toCatchUp(world.now().plus(timeout)), response -> {
+            if (response instanceof Response.Done
                     && manager.copies() == copy
                     && manager.view().version() < known) {
                 throw new InvariantViolation("a read shows all that was acknowledged before it: %s shows %d, not %d"
                         .formatted(manager.machine(), manager.view().version(), known));
             }
-            answered.accept(answer);
+            answered.accept(response);
         });
     }
 
     /// Sends a request to a manager, which may pass it to the leader, and runs until it is answered.
-    Answer await(SimulatedManagerRole by, Command command) {
-        List<Answer> answers = new ArrayList<>();
-        submit(by, command, answers::add);
-        boolean _ = world.until(() -> !answers.isEmpty(), TIMEOUT);
-        if (answers.isEmpty()) {
-            return Answers.NO_LEADER;
+    Response await(SimulatedManagerRole by, Command command) {
+        List<Response> responses = new ArrayList<>();
+        submit(by, command, responses::add);
+        boolean _ = world.until(() -> !responses.isEmpty(), TIMEOUT);
+        if (responses.isEmpty()) {
+            return Responses.NO_LEADER;
         }
-        if (answers.getFirst() instanceof Answer.Done done) {
+        if (responses.getFirst() instanceof Response.Done done) {
             boolean _ = world.until(() -> by.view().version() >= done.version(), TIMEOUT);
         }
-        return answers.getFirst();
+        return responses.getFirst();
     }
 
     /// Sends a request without waiting.
     ///
     /// @param answered gets the answer, or is never called
-    void submit(SimulatedManagerRole by, Command command, Consumer<Answer> answered) {
+    void submit(SimulatedManagerRole by, Command command, Consumer<Response> answered) {
         acknowledged.asked(command);
-        Consumer<Answer> heard = answer -> {
-            acknowledged.add(command, answer, log.view());
+        Consumer<Response> heard = response -> {
+            acknowledged.add(command, response, log.view());
             world.stir();
-            answered.accept(answer);
+            answered.accept(response);
         };
         PendingRequest.begin(this, by, LeaderRequest.toDo(command, world.now().plus(TIMEOUT)), heard);
     }

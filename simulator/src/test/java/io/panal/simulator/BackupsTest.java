@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Problem;
@@ -44,7 +44,7 @@ class BackupsTest {
 
     private void deploy(String mount) {
         assertThat(user.ask(user.deploy(VolumeUser.spec("db", "db:1", 1, "", mount))))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
     }
 
     private String problems() {
@@ -151,7 +151,7 @@ class BackupsTest {
 
     @Test
     void aRestoredSwarmKeepsItsNameInUpdatesFromAndToThePreviousRelease() {
-        assertThat(user.ask(update(Map.of(AUTHOR, "id.7"), Optional.empty()))).isInstanceOf(Answer.Done.class);
+        assertThat(user.ask(update(Map.of(AUTHOR, "id.7"), Optional.empty()))).isInstanceOf(Response.Done.class);
         user.ask(update(Map.of(), Optional.empty()));
         assertThat(MixedReleases.compatible(update(Map.of(), Optional.empty()), swarm.view()))
                 .isEqualTo(update(Map.of(AUTHOR, "id.7"), Optional.empty()));

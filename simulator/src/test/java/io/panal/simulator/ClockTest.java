@@ -3,8 +3,8 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -95,6 +95,6 @@ class ClockTest {
     }
 
     private void ask(Command command) {
-        assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Answer.Done.class);
+        assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Response.Done.class);
     }
 }

@@ -3,8 +3,8 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -65,7 +65,7 @@ class HandoverTest {
     }
 
     private static void ask(SimulatedSwarm swarm, Command command) {
-        assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Answer.Done.class);
+        assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Response.Done.class);
     }
 
     /// After each event, checks which tasks were just asked to stop, and which kernels still send to them.

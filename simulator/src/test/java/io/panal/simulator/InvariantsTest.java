@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.Assignment;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Network;
@@ -58,9 +58,9 @@ class InvariantsTest {
     }
 
     private void create(String spec) {
-        Answer answer = swarm.await(
+        Response response = swarm.await(
                 swarm.managers().getFirst(), new Command.CreateService(new Id<>(world.freshName()), spec(spec), ""));
-        assertThat(answer).isInstanceOf(Answer.Done.class);
+        assertThat(response).isInstanceOf(Response.Done.class);
     }
 
     private static ServiceSpec spec(String json) {
@@ -153,7 +153,7 @@ class InvariantsTest {
         Task.Attachment ofNode = nodeOf(web).attachments().getFirst();
         breaks(
                 "no address is given twice",
-                like(web, "other", web.status(), List.of(ofNode)).wanted(TaskState.SHUTDOWN));
+                like(web, "other", web.status(), List.of(ofNode)).withDesiredState(TaskState.SHUTDOWN));
     }
 
     @Test
@@ -353,15 +353,15 @@ class InvariantsTest {
     void anAnswerAheadOfTheLogIsTold() {
         Command command =
                 new Command.CreateService(service("web").id(), service("web").spec(), "");
-        Answer early = new Answer.Done("web", view.version() + 1, List.of());
+        Response early = new Response.Done("web", view.version() + 1, List.of());
         assertThatThrownBy(() -> acknowledged.add(command, early, view))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("every acknowledged write is in the log");
-        acknowledged.add(command, Answers.NO_LEADER, view);
+        acknowledged.add(command, Responses.NO_LEADER, view);
     }
 
-    private static Answer done(View view) {
-        return new Answer.Done("web", view.version(), List.of());
+    private static Response done(View view) {
+        return new Response.Done("web", view.version(), List.of());
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ class KeyChangeTest {
         SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
         assertThat(swarm.await(
                         leader, LockSettings.locked(swarm.view().cluster().orElseThrow(), Optional.of(key))))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
         assertThat(swarm.log().open()).isNotEmpty();
     }
 

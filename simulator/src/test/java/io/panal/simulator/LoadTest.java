@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -61,7 +61,7 @@ class LoadTest {
         assertThat(swarm.await(
                         swarm.managers().getFirst(),
                         new Command.CreateService(WEB, Codec.JSON.read(SPEC.getBytes(UTF_8), ServiceSpec.class), "")))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
         int lastUp = 0;
         for (int second = 0; second < SECONDS; second++) {
             long before = count(swarm);

@@ -2,8 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Next;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
@@ -26,7 +26,7 @@ class MembersTest {
         return swarm.log().leader().orElseThrow();
     }
 
-    private Answer make(SimulatedMachine machine, Node.Role role) {
+    private Response make(SimulatedMachine machine, Node.Role role) {
         return swarm.await(leader(), swarm.roleChange(machine, role));
     }
 
@@ -87,15 +87,15 @@ class MembersTest {
         assertThat(swarm.view().nodes().require(full.machine().id()).status().state())
                 .isEqualTo(Node.State.READY);
         assertThat(membership(full.machine()).reachable()).isFalse();
-        assertThat(make(swarm.machines().get(2), Node.Role.WORKER)).isEqualTo(Answers.LOSS_OF_QUORUM);
-        assertThat(make(full.machine(), Node.Role.WORKER)).isInstanceOf(Answer.Done.class);
+        assertThat(make(swarm.machines().get(2), Node.Role.WORKER)).isEqualTo(Responses.LOSS_OF_QUORUM);
+        assertThat(make(full.machine(), Node.Role.WORKER)).isInstanceOf(Response.Done.class);
     }
 
     @Test
     void aRemovalWaitsForTheMajorityAndGoesOnWithoutAnotherCommand() {
         SimulatedMachine demoted = swarm.machines().get(2);
         swarm.members().get(1).fillDisk(true);
-        assertThat(make(demoted, Node.Role.WORKER)).isInstanceOf(Answer.Done.class);
+        assertThat(make(demoted, Node.Role.WORKER)).isInstanceOf(Response.Done.class);
         world.advance(LIMIT);
         assertThat(swarm.view().nodes().require(demoted.id()).waitsFor()).startsWith("the demotion waits");
         assertThat(swarm.catchUp(leader())).isTrue();
@@ -126,7 +126,7 @@ class MembersTest {
         });
 
         for (Node.Role role : List.of(Node.Role.MANAGER, Node.Role.WORKER)) {
-            assertThat(make(member.machine(), role)).isInstanceOf(Answer.Done.class);
+            assertThat(make(member.machine(), role)).isInstanceOf(Response.Done.class);
             assertAgreement();
         }
         assertThat(crashes).hasPositiveValue();

@@ -2,8 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
@@ -25,7 +25,7 @@ class PinnedVolumesTest {
         user.ask(user.set(swarm.machines().getFirst(), Node.Availability.DRAIN));
     }
 
-    private Answer deploy(String name, int replicas, String... mounts) {
+    private Response deploy(String name, int replicas, String... mounts) {
         return user.ask(user.deploy(VolumeUser.spec(name, "db:1", replicas, "", mounts)));
     }
 
@@ -63,7 +63,7 @@ class PinnedVolumesTest {
 
     @Test
     void anUpdateStaysOnTheNodeAndStopsFirst() {
-        assertThat(((Answer.Done) deploy("db", 1, "rows")).warnings())
+        assertThat(((Response.Done) deploy("db", 1, "rows")).warnings())
                 .singleElement()
                 .asString()
                 .contains("stop-first");
@@ -163,7 +163,7 @@ class PinnedVolumesTest {
 
         assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
         assertThat(deploy("web", 2, "files"))
-                .isInstanceOf(Answer.Refused.class)
+                .isInstanceOf(Response.Refused.class)
                 .asString()
                 .contains("io.panal.volume.writers=many");
     }
@@ -200,7 +200,7 @@ class PinnedVolumesTest {
         assertThat(user.ask(user.move("rows", swarm.machines().getLast())).toString())
                 .contains("does not meet node.hostname!=");
         assertThat(swarm.await(swarm.managers().getFirst(), user.move("rows", target)))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
         assertThat(user.ask(user.move("rows", target)).toString()).contains("is moving to " + target.name());
     }
 
@@ -215,11 +215,11 @@ class PinnedVolumesTest {
             1 | io.panal.backup.keep=last=0                           | write a number above 0
             2 | io.panal.backup.schedule=@daily,io.panal.backup.to=s3 | only a pinned volume is backed up
             """)
-    void aPromiseThatCannotBeKeptIsRefused(int replicas, String labels, String why) {
+    void aPromiseThatCannotBeKeptIsRefused(int replicas, String labels, String reason) {
         assertThat(deploy("db", replicas, "rows," + labels))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class,
-                        refused -> assertThat(refused.why()).contains(why));
+                        Response.Refused.class,
+                        refused -> assertThat(refused.why()).contains(reason));
     }
 
     @Test

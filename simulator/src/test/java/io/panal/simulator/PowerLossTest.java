@@ -3,8 +3,8 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -36,7 +36,7 @@ class PowerLossTest {
                 """.formatted(REPLICAS).getBytes(StandardCharsets.UTF_8);
         Id<Service> web = new Id<>("0123456789abcdefghijklmno");
         Command create = new Command.CreateService(web, Codec.JSON.read(json, ServiceSpec.class), "");
-        assertThat(swarm.await(swarm.managers().getFirst(), create)).isInstanceOf(Answer.Done.class);
+        assertThat(swarm.await(swarm.managers().getFirst(), create)).isInstanceOf(Response.Done.class);
         swarm.settle();
         assertThat(swarm.running()).hasSize(REPLICAS);
     }

@@ -39,7 +39,7 @@ class RebalanceTest {
 
     private List<Task> running() {
         return swarm.view().tasks().all().stream()
-                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
                 .toList();
     }
 
@@ -171,7 +171,7 @@ class RebalanceTest {
         must("service update --quiet --image next:1 web");
 
         assertThat(web().rebalance().orElseThrow().message()).contains("an update");
-        assertThat(swarm.view().tasks().all().stream().filter(Task::isWanted))
+        assertThat(swarm.view().tasks().all().stream().filter(Task::isDesired))
                 .hasSize(12)
                 .allMatch(task -> task.origin().revision().equals(web().revision()));
     }

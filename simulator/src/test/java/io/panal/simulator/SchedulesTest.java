@@ -3,8 +3,8 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -29,7 +29,7 @@ class SchedulesTest {
         SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
         swarm.images().say("done", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
         assertThat(swarm.await(swarm.managers().getFirst(), new Command.CreateService(JOB, hourly(), "")))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
 
         for (int hour = 1; hour <= HOURS; hour++) {
             Duration untilTheHour = Duration.between(world.now(), World.BEGINNING.plus(Duration.ofHours(hour)));

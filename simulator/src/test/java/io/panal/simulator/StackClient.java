@@ -157,11 +157,11 @@ final class StackClient {
         public Response send(String method, String path, String headers, byte[] body) throws IOException {
             requests++;
             meddling.before(requests, method + " " + path);
-            Response answer = daemon.send(method, path, headers, body);
-            if (!method.equals("GET") && !method.equals("HEAD") && answer.status() < 300) {
+            Response response = daemon.send(method, path, headers, body);
+            if (!method.equals("GET") && !method.equals("HEAD") && response.status() < 300) {
                 changes.add(method + " " + path.replaceFirst("^/v[0-9.]+", "").replaceFirst("\\?.*", ""));
             }
-            return answer;
+            return response;
         }
 
         @Override

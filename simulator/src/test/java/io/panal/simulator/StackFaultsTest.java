@@ -201,8 +201,8 @@ class StackFaultsTest {
             image: app | image: app, deploy: {placement: {constraints: [node.role==worker]}} | its tasks are replaced on nodes that no longer fit
             image: job, deploy: {mode: global-job} | image: job, deploy: {mode: global-job, labels: {a: b}} | it runs again
             """)
-    void aDryRunSaysWhatBecomesOfTheTasks(String former, String next, String fate) {
-        succeeds("services: {app: {%s}}".formatted(former));
+    void aDryRunSaysWhatBecomesOfTheTasks(String previous, String next, String fate) {
+        succeeds("services: {app: {%s}}".formatted(previous));
 
         client.deploy("services: {app: {%s}}".formatted(next), "--dry-run");
 

@@ -64,7 +64,7 @@ class StackVolumesTest {
         assertThat(client.panal("service", "rm", "shop_db")).isZero();
         swarm.world().advance(Duration.ofMinutes(1));
 
-        assertThat(user.places("shop_base")).hasSize(2).allMatch(why -> why.contains("several tasks"));
+        assertThat(user.places("shop_base")).hasSize(2).allMatch(reason -> reason.contains("several tasks"));
     }
 
     @Test

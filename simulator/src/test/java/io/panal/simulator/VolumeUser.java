@@ -3,8 +3,8 @@ package io.panal.simulator;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -81,10 +81,10 @@ record VolumeUser(SimulatedSwarm swarm) {
     }
 
     /// Sends a command to the first manager, and lets half a minute pass.
-    Answer ask(Command command) {
-        Answer answer = swarm.await(swarm.managers().getFirst(), command);
+    Response ask(Command command) {
+        Response response = swarm.await(swarm.managers().getFirst(), command);
         swarm.world().advance(Duration.ofSeconds(30));
-        return answer;
+        return response;
     }
 
     Volume volume(String name) {

@@ -18,14 +18,14 @@ class DaemonPageTest {
     void thePageHasEveryKey() throws IOException {
         Path page = Sources.ROOT.resolve("docs/reference/daemon.md");
         Path made = Sources.ROOT.resolve("tidy/target/daemon-keys.md");
-        List<String> wanted = Keys.ALL.stream().map(DaemonPageTest::row).toList();
-        Files.write(made, wanted);
+        List<String> expected = Keys.ALL.stream().map(DaemonPageTest::row).toList();
+        Files.write(made, expected);
 
         List<String> lines = Sources.lines(page);
         int begin = lines.indexOf(BEGIN) + 2;
-        assertThat(lines.subList(begin, Math.min(lines.size(), begin + wanted.size())))
+        assertThat(lines.subList(begin, Math.min(lines.size(), begin + expected.size())))
                 .as("the table in docs/reference/daemon.md; its rows are in %s", made)
-                .isEqualTo(wanted);
+                .isEqualTo(expected);
     }
 
     private static String row(Key key) {

@@ -221,7 +221,7 @@ public final class FuzzTargets {
 
     private static void dns(Input input) {
         DnsMessage.query(ByteBuffer.wrap(input.bytes()))
-                .ifPresent(query -> query.answer(List.of(InetAddress.getLoopbackAddress()), true));
+                .ifPresent(query -> query.response(List.of(InetAddress.getLoopbackAddress()), true));
     }
 
     /// Every manager reads these labels while it applies a change, so nothing may be thrown.

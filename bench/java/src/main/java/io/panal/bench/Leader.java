@@ -9,7 +9,7 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -172,8 +172,8 @@ final class Leader {
             events.add(new ManagerEvent.Committed(number, view));
         } else if (effect instanceof ManagerEffect.Assign order) {
             obey(order);
-        } else if (effect instanceof ManagerEffect.Reply(long _, Answer answer) && !(answer instanceof Answer.Done)) {
-            throw new IllegalStateException("refused: " + answer);
+        } else if (effect instanceof ManagerEffect.Reply(long _, Response response) && !(response instanceof Response.Done)) {
+            throw new IllegalStateException("refused: " + response);
         }
     }
 }

@@ -57,7 +57,7 @@ public class Parts {
         return new Batch(
                 Fleet.BEGIN,
                 chance.ints(CHANGES, 0, tasks)
-                        .<Change>mapToObj(at -> new Change.Put(all.get(at).wanted(TaskState.SHUTDOWN)))
+                        .<Change>mapToObj(at -> new Change.Put(all.get(at).withDesiredState(TaskState.SHUTDOWN)))
                         .toList());
     }
 

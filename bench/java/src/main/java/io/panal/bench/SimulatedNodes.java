@@ -128,11 +128,11 @@ public final class SimulatedNodes {
         }
 
         @Override
-        public void disconnected(String why) {
+        public void disconnected(String reason) {
             isWelcome = false;
             CONNECTED.decrementAndGet();
             ENDED.incrementAndGet();
-            System.err.println("session ended reason=" + why);
+            System.err.println("session ended reason=" + reason);
         }
 
         @Override

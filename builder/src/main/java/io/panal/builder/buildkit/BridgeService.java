@@ -39,14 +39,14 @@ final class BridgeService extends LLBBridgeImplBase {
         T result(BuildJob job) throws IOException, InterruptedException;
     }
 
-    private <T> void answer(StreamObserver<T> client, Work<T> work) {
+    private <T> void respond(StreamObserver<T> client, Work<T> work) {
         String build = CallHeaders.current().build();
         BlockingCalls.one(client, () -> work.result(jobs.require(build).accepted()));
     }
 
     @Override
     public void ping(PingRequest request, StreamObserver<PongResponse> client) {
-        answer(
+        respond(
                 client,
                 _ -> PongResponse.newBuilder()
                         .addAllFrontendAPICaps(Worker.gateway())
@@ -57,7 +57,7 @@ final class BridgeService extends LLBBridgeImplBase {
 
     @Override
     public void solve(SolveRequest request, StreamObserver<SolveResponse> client) {
-        answer(client, job -> {
+        respond(client, job -> {
             StoredImage image = image(job, request);
             Result.Builder result = Result.newBuilder()
                     .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(Definitions.of(image)))
@@ -80,7 +80,7 @@ final class BridgeService extends LLBBridgeImplBase {
     /// Everything that the client asked for has been built already.
     @Override
     public void evaluate(EvaluateRequest request, StreamObserver<EvaluateResponse> client) {
-        answer(client, job -> {
+        respond(client, job -> {
             var _ = job.result(request.getRef());
             return EvaluateResponse.getDefaultInstance();
         });
@@ -88,7 +88,7 @@ final class BridgeService extends LLBBridgeImplBase {
 
     @Override
     public void return_(ReturnRequest request, StreamObserver<ReturnResponse> client) {
-        answer(client, job -> {
+        respond(client, job -> {
             job.ends(request);
             return ReturnResponse.getDefaultInstance();
         });

@@ -34,8 +34,8 @@ final class BuildJob {
     }
 
     /// Makes the client's further requests fail at once. They would wait for a session that it has given up.
-    void refuse(BuildException why) {
-        refusal = Optional.of(why);
+    void refuse(BuildException reason) {
+        refusal = Optional.of(reason);
     }
 
     BuildJob accepted() throws BuildException {

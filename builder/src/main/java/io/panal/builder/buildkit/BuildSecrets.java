@@ -66,7 +66,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
 
     private void relay(String id, SocketChannel user) {
         BlockingStream<BytesMessage, BytesMessage> agent = session.agent(id);
-        Thread answers = Thread.ofVirtual().name("ssh-agent-answers").start(() -> answer(agent, user));
+        Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> respond(agent, user));
         try (user) {
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
             while (user.read(piece) >= 0) {
@@ -76,7 +76,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
                 piece.clear();
             }
             agent.finish();
-            answers.join();
+            responses.join();
         } catch (IOException | InterruptedException over) {
             LOG.log(Level.DEBUG, () -> "ssh agent left id=%s reason=%s".formatted(id, over));
         } finally {
@@ -84,7 +84,7 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
         }
     }
 
-    private static void answer(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
+    private static void respond(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
         try (user) {
             for (Optional<BytesMessage> next = agent.read(); next.isPresent(); next = agent.read()) {
                 ByteBuffer bytes = next.get().getData().asReadOnlyByteBuffer();

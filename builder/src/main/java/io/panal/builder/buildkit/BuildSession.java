@@ -80,12 +80,12 @@ final class BuildSession {
     record Files(String directory, List<String> only, List<String> without) {}
 
     /// Copies a directory of the client into an archive; transfers only changes since the former context.
-    void context(Files wanted, ContextStore.Context context, ContextStore store, LongConsumer progress)
+    void context(Files requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
             throws IOException, InterruptedException {
-        String key = sharedKey + "\n" + wanted.directory();
+        String key = sharedKey + "\n" + requested.directory();
         Optional<ContextStore.Context> before = sharedKey.isEmpty() ? Optional.empty() : store.last(key);
         try (ContextChanges changes = ContextChanges.between(before, context)) {
-            files(wanted, context.archive(), changes, progress);
+            files(requested, context.archive(), changes, progress);
         } finally {
             if (before.isPresent()) {
                 before.get().close();
@@ -99,21 +99,21 @@ final class BuildSession {
     /// Copies files of the client into an archive.
     ///
     /// @param progress receives the number of bytes that have arrived
-    void files(Files wanted, Path archive, LongConsumer progress) throws IOException, InterruptedException {
+    void files(Files requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
         try (ContextChanges changes = ContextChanges.none()) {
-            files(wanted, archive, changes, progress);
+            files(requested, archive, changes, progress);
         }
     }
 
-    private void files(Files wanted, Path archive, ContextChanges changes, LongConsumer progress)
+    private void files(Files requested, Path archive, ContextChanges changes, LongConsumer progress)
             throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of(
                 "dir-name",
-                List.of(wanted.directory()),
+                List.of(requested.directory()),
                 "followpaths",
-                wanted.only(),
+                requested.only(),
                 "exclude-patterns",
-                wanted.without()));
+                requested.without()));
         try (RandomAccessArchive files = new RandomAccessArchive(archive);
                 var call = new BlockingStream<>(channel, FileSyncGrpc.getDiffCopyMethod())) {
             FileReceiver.receive(call, new FileReceiver.Target(files, changes), progress);

@@ -78,10 +78,10 @@ final class BuildSources {
         }
         if (isLocal) {
             String name = options.directory("context");
-            BuildSession.Files wanted = new BuildSession.Files(name, List.of(), ignored(name, files));
+            BuildSession.Files requested = new BuildSession.Files(name, List.of(), ignored(name, files));
             boolean _ = progress.show("[internal] load build context", task -> {
                 Transferred transferred = new Transferred(task, "transferring context:");
-                owner(name).context(wanted, context, store, transferred::reached);
+                owner(name).context(requested, context, store, transferred::reached);
                 transferred.ends();
                 return true;
             });
@@ -99,7 +99,7 @@ final class BuildSources {
     private void remote(String address, Path archive) throws IOException, InterruptedException {
         if (!address.startsWith(UPLOADED)) {
             boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
-            RemoteContexts.fetch(new RemoteContexts.Wanted(address, options.file(), keepsHistory), lent, archive);
+            RemoteContexts.fetch(new RemoteContexts.Request(address, options.file(), keepsHistory), lent, archive);
             return;
         }
         Path sent = directory.resolve("uploaded");
@@ -111,30 +111,30 @@ final class BuildSources {
     }
 
     private SmallFiles definition() throws IOException, InterruptedException {
-        List<String> wanted = List.of(options.file(), options.file() + IGNORED);
+        List<String> requested = List.of(options.file(), options.file() + IGNORED);
         return progress.show(
                 "[internal] load build definition from " + options.file(),
                 task -> small(
-                        new BuildSession.Files(options.directory("dockerfile"), wanted, List.of()),
+                        new BuildSession.Files(options.directory("dockerfile"), requested, List.of()),
                         task,
                         "transferring dockerfile:"));
     }
 
-    private SmallFiles small(BuildSession.Files wanted, BuildProgress.Task task, String what)
+    private SmallFiles small(BuildSession.Files requested, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
         Path archive = directory.resolve("small.tar");
         try {
-            copy(wanted, archive, task, what);
+            copy(requested, archive, task, what);
             return SmallFiles.of(archive);
         } finally {
             Files.deleteIfExists(archive);
         }
     }
 
-    private void copy(BuildSession.Files wanted, Path archive, BuildProgress.Task task, String what)
+    private void copy(BuildSession.Files requested, Path archive, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
         Transferred transferred = new Transferred(task, what);
-        owner(wanted.directory()).files(wanted, archive, transferred::reached);
+        owner(requested.directory()).files(requested, archive, transferred::reached);
         transferred.ends();
     }
 
@@ -198,16 +198,16 @@ final class BuildSources {
             } else if (from.startsWith(LOCAL)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 String local = from.substring(LOCAL.length());
-                BuildSession.Files wanted = new BuildSession.Files(local, List.of(), ignored(local));
+                BuildSession.Files requested = new BuildSession.Files(local, List.of(), ignored(local));
                 boolean _ = progress.show("[context %s] load from client".formatted(name), task -> {
-                    copy(wanted, archive, task, "transferring %s:".formatted(name));
+                    copy(requested, archive, task, "transferring %s:".formatted(name));
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));
             } else if (RemoteContexts.isRemote(from)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 boolean _ = progress.show("[context %s] load remote build context".formatted(name), _ -> {
-                    RemoteContexts.fetch(new RemoteContexts.Wanted(from, "context", false), lent, archive);
+                    RemoteContexts.fetch(new RemoteContexts.Request(from, "context", false), lent, archive);
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));

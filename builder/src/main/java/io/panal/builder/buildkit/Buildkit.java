@@ -76,7 +76,7 @@ public final class Buildkit implements Closeable {
     }
 
     /// `POST /grpc`: the client sends requests.
-    public void answer(Call call) throws IOException {
+    public void respond(Call call) throws IOException {
         GrpcTransport open = transport();
         try (Duplex client = upgrade(call.exchange())) {
             open.serve(client);
@@ -86,7 +86,7 @@ public final class Buildkit implements Closeable {
     /// Answers clients that speak HTTP/2 from the first byte.
     ///
     /// The beginning of their protocol looks like a request. Source: RFC 9113, section 3.4.
-    public void answerAtOnce(Call call) throws IOException {
+    public void respondAtOnce(Call call) throws IOException {
         GrpcTransport open = transport();
         InputStream begin = new ByteArrayInputStream("PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         try (Duplex client = call.exchange().takeOver()) {
@@ -114,9 +114,9 @@ public final class Buildkit implements Closeable {
     }
 
     private static Duplex upgrade(Exchange exchange) throws IOException {
-        String wanted = exchange.header("Upgrade").orElse("");
-        if (!wanted.equals(HTTP_2)) {
-            throw new HttpRefusal(400, "upgrade to %s, not to \"%s\"".formatted(HTTP_2, wanted));
+        String requested = exchange.header("Upgrade").orElse("");
+        if (!requested.equals(HTTP_2)) {
+            throw new HttpRefusal(400, "upgrade to %s, not to \"%s\"".formatted(HTTP_2, requested));
         }
         return exchange.upgrade(MEDIA_TYPE);
     }

@@ -17,10 +17,10 @@ import java.util.Optional;
 ///
 /// Both lists are sorted by path, so neither is held in memory.
 final class ContextChanges implements Closeable {
-    private final Optional<FormerContext> former;
+    private final Optional<PreviousContext> previous;
     private final Optional<DataOutputStream> list;
 
-    private static final class FormerContext implements Closeable {
+    private static final class PreviousContext implements Closeable {
         private final DataInputStream list;
         private final FileChannel archive;
         /// Its first file that has not been compared; the path is empty after the last file.
@@ -28,7 +28,7 @@ final class ContextChanges implements Closeable {
         private long start;
         private long end;
 
-        FormerContext(ContextStore.Context context) throws IOException {
+        PreviousContext(ContextStore.Context context) throws IOException {
             archive = FileChannel.open(context.archive());
             list = new DataInputStream(new BufferedInputStream(Files.newInputStream(context.list())));
             advance();
@@ -59,8 +59,8 @@ final class ContextChanges implements Closeable {
         }
     }
 
-    private ContextChanges(Optional<FormerContext> former, Optional<DataOutputStream> list) {
-        this.former = former;
+    private ContextChanges(Optional<PreviousContext> previous, Optional<DataOutputStream> list) {
+        this.previous = previous;
         this.list = list;
     }
 
@@ -71,10 +71,11 @@ final class ContextChanges implements Closeable {
 
     /// @param before the former context, if there is one
     static ContextChanges between(Optional<ContextStore.Context> before, ContextStore.Context now) throws IOException {
-        Optional<FormerContext> former =
-                before.isPresent() ? Optional.of(new FormerContext(before.get())) : Optional.empty();
+        Optional<PreviousContext> previous =
+                before.isPresent() ? Optional.of(new PreviousContext(before.get())) : Optional.empty();
         return new ContextChanges(
-                former, Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.list())))));
+                previous,
+                Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.list())))));
     }
 
     /// Compares paths by directory: a slash comes before every other character.
@@ -94,8 +95,9 @@ final class ContextChanges implements Closeable {
 
     /// The file's entry in the former context, if it has not changed.
     Optional<RandomAccessArchive.Range> unchanged(Stat file) throws IOException {
-        return former.isPresent() && former.get().finds(file)
-                ? Optional.of(new RandomAccessArchive.Range(former.get().archive, former.get().start, former.get().end))
+        return previous.isPresent() && previous.get().finds(file)
+                ? Optional.of(
+                        new RandomAccessArchive.Range(previous.get().archive, previous.get().start, previous.get().end))
                 : Optional.empty();
     }
 
@@ -115,8 +117,8 @@ final class ContextChanges implements Closeable {
                 list.get().close();
             }
         } finally {
-            if (former.isPresent()) {
-                former.get().close();
+            if (previous.isPresent()) {
+                previous.get().close();
             }
         }
     }

@@ -189,13 +189,13 @@ final class Exports {
                 : output.form().annotations(Place.INDEX_DESCRIPTOR, Optional.empty());
         boolean isUsual = output.form().equals(ImageForm.USUAL);
         if (isArchive(exporter)) {
-            var wanted = new ArchiveSave.Wanted(image, names);
+            var tagged = new ArchiveSave.TaggedImage(image, names);
             boolean _ = progress.show("exporting to %s image format".formatted(exporter.getType()), _ -> {
                 session.send(output.number(), out -> {
                     if (isUsual) {
-                        ArchiveSave.save(images.store(), List.of(wanted), out);
+                        ArchiveSave.save(images.store(), List.of(tagged), out);
                     } else {
-                        ArchiveSave.saveFormed(images.store(), wanted, annotations, out);
+                        ArchiveSave.saveFormed(images.store(), tagged, annotations, out);
                     }
                 });
                 return true;

@@ -27,17 +27,17 @@ final class FileReceiver {
     private final RandomAccessArchive archive;
     private final ContextChanges changes;
     private final LongConsumer progress;
-    private final List<Wanted> wanted = new ArrayList<>();
+    private final List<RequestedFile> requested = new ArrayList<>();
     private long arrivedBytes;
 
     /// A file whose content has not arrived completely.
-    private static final class Wanted {
+    private static final class RequestedFile {
         private final int id;
         private final TarEntry entry;
         private final long place;
         private long arrivedBytes;
 
-        Wanted(int id, TarEntry entry, long place) {
+        RequestedFile(int id, TarEntry entry, long place) {
             this.id = id;
             this.entry = entry;
             this.place = place;
@@ -84,7 +84,7 @@ final class FileReceiver {
             }
             long place = archive.add(entry.get());
             if (entry.get().sizeBytes() > 0) {
-                wanted.add(new Wanted(id, entry.get(), place));
+                requested.add(new RequestedFile(id, entry.get(), place));
             }
         }
         changes.record(file, start, archive.end());
@@ -103,13 +103,13 @@ final class FileReceiver {
     }
 
     private void contents() throws IOException, InterruptedException {
-        Map<Integer, Wanted> open = new HashMap<>();
+        Map<Integer, RequestedFile> open = new HashMap<>();
         int asked = 0;
-        while (asked < wanted.size() || !open.isEmpty()) {
+        while (asked < requested.size() || !open.isEmpty()) {
             // Requests that go together cost both sides one wake-up.
             boolean hasRoom = open.size() <= MOST_ASKED / 2;
-            while (hasRoom && asked < wanted.size() && open.size() < MOST_ASKED) {
-                Wanted file = wanted.get(asked++);
+            while (hasRoom && asked < requested.size() && open.size() < MOST_ASKED) {
+                RequestedFile file = requested.get(asked++);
                 open.put(file.id, file);
                 client.write(Packet.newBuilder()
                         .setType(PacketType.PACKET_REQ)
@@ -117,7 +117,7 @@ final class FileReceiver {
                         .build());
             }
             Packet piece = next();
-            Wanted file = open.get(piece.getID());
+            RequestedFile file = open.get(piece.getID());
             if (file == null || piece.getType() != PacketType.PACKET_DATA) {
                 throw new IOException("the client sent what it was not asked for: " + piece.getType());
             }
@@ -131,14 +131,14 @@ final class FileReceiver {
     }
 
     /// If a file grows while it is read, as a log does, only the length from the list is used.
-    private void take(Wanted file, ByteString bytes) throws IOException {
+    private void take(RequestedFile file, ByteString bytes) throws IOException {
         long room = file.entry.sizeBytes() - file.arrivedBytes;
         int count = (int) Math.min(room, bytes.size());
         archive.write(bytes.substring(0, count).asReadOnlyByteBuffer(), file.place + file.arrivedBytes);
         file.arrivedBytes += count;
     }
 
-    private static void complete(Wanted file) throws IOException {
+    private static void complete(RequestedFile file) throws IOException {
         if (file.arrivedBytes < file.entry.sizeBytes()) {
             throw new IOException("%s became shorter while it was read".formatted(FileNames.shown(file.entry.name())));
         }

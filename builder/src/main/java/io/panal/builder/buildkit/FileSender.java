@@ -41,7 +41,7 @@ final class FileSender {
         sender.read(archive);
         try (FileChannel content = FileChannel.open(archive)) {
             sender.list();
-            sender.answer(content);
+            sender.respond(content);
         }
     }
 
@@ -91,7 +91,7 @@ final class FileSender {
         send(Packet.newBuilder().setType(PacketType.PACKET_STAT));
     }
 
-    private void answer(FileChannel content) throws IOException, InterruptedException {
+    private void respond(FileChannel content) throws IOException, InterruptedException {
         for (Optional<Packet> next = client.read(); next.isPresent(); next = client.read()) {
             Packet packet = next.get();
             switch (packet.getType()) {

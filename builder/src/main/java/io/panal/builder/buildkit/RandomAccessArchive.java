@@ -54,7 +54,7 @@ final class RandomAccessArchive implements Closeable {
     /// Adds entries of another archive, which must stay open until this one is closed. The kernel copies neighbours
     /// together.
     void addAll(Range range) throws IOException {
-        if (pending.filter(former -> former.end() != range.start()).isPresent()) {
+        if (pending.filter(previous -> previous.end() != range.start()).isPresent()) {
             copyPending();
         }
         pending = Optional.of(new Range(range.archive(), pending.orElse(range).start(), range.end()));

@@ -71,8 +71,8 @@ public final class StepCache {
 
         long keptBytes(long total, long free) {
             long forDisk = total - Math.max(0, freeBytes - free);
-            long wanted = freeBytes == 0 ? mostBytes : Math.min(forDisk, mostBytes == 0 ? total : mostBytes);
-            return Math.max(wanted, reservedBytes);
+            long requested = freeBytes == 0 ? mostBytes : Math.min(forDisk, mostBytes == 0 ? total : mostBytes);
+            return Math.max(requested, reservedBytes);
         }
     }
 

@@ -29,11 +29,11 @@ final class Tunnel implements StreamObserver<BytesMessage> {
     }
 
     /// @return receives the client's messages
-    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> answers, Use use) {
-        Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) answers);
+    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> responses, Use use) {
+        Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) responses);
         // Requests one message at a time, so that unread data stays at the client.
         tunnel.client.disableAutoRequest();
-        BlockingCalls.many(answers, outlet -> {
+        BlockingCalls.many(responses, outlet -> {
             tunnel.client.request(1);
             use.with(new Duplex(tunnel.new Input(), new Output(outlet)));
         });

@@ -98,15 +98,16 @@ record BuildPlan(
         }
     }
 
-    private static int target(List<Part> parts, String wanted) throws BuildException {
-        if (wanted.isEmpty()) {
+    private static int target(List<Part> parts, String requested) throws BuildException {
+        if (requested.isEmpty()) {
             return parts.size() - 1;
         }
-        Optional<Part> named = named(parts, wanted, parts.size());
-        if (named.isEmpty() && wanted.matches("[0-9]{1,6}") && Integer.parseInt(wanted) < parts.size()) {
-            return Integer.parseInt(wanted);
+        Optional<Part> named = named(parts, requested, parts.size());
+        if (named.isEmpty() && requested.matches("[0-9]{1,6}") && Integer.parseInt(requested) < parts.size()) {
+            return Integer.parseInt(requested);
         }
-        return named.orElseThrow(() -> new BuildException("target stage \"%s\" could not be found".formatted(wanted)))
+        return named.orElseThrow(
+                        () -> new BuildException("target stage \"%s\" could not be found".formatted(requested)))
                 .index();
     }
 

@@ -48,8 +48,8 @@ record Checks(List<Found> found, String directive) {
         boolean mostlySmall = 2 * small > instructions.size();
         for (Instruction each : instructions) {
             String written = each.text().split("\\s+", 2)[0];
-            String wanted = mostlySmall ? each.word().toLowerCase(Locale.ROOT) : each.word();
-            if (!written.equals(wanted)) {
+            String expected = mostlySmall ? each.word().toLowerCase(Locale.ROOT) : each.word();
+            if (!written.equals(expected)) {
                 found.add(new Found(
                         "ConsistentInstructionCasing",
                         "Command '%s' should match the case of the command majority (%s)"

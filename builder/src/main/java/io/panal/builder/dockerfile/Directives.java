@@ -43,8 +43,8 @@ record Directives(char escape, String check) {
         }
     }
 
-    private static BuildException wrong(int line, String why) {
-        return new BuildException("dockerfile parse error on line %d: %s".formatted(line, why))
+    private static BuildException wrong(int line, String reason) {
+        return new BuildException("dockerfile parse error on line %d: %s".formatted(line, reason))
                 .at(new Instruction.Place(line, line, '\\'));
     }
 }

@@ -55,16 +55,16 @@ final class Downloads {
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
         try (var client = new WebClient(Outside.ofProcess(), LONGEST_CONNECTING)) {
-            HttpResponse<InputStream> answer = follow(client, uri, !checksum.isEmpty());
-            try (InputStream body = answer.body()) {
-                if (answer.statusCode() >= FIRST_ERROR) {
+            HttpResponse<InputStream> response = follow(client, uri, !checksum.isEmpty());
+            try (InputStream body = response.body()) {
+                if (response.statusCode() >= FIRST_ERROR) {
                     throw new BuildException(
-                            "invalid response status %d of %s".formatted(answer.statusCode(), address));
+                            "invalid response status %d of %s".formatted(response.statusCode(), address));
                 }
-                if (answer.statusCode() >= FIRST_REDIRECT) {
+                if (response.statusCode() >= FIRST_REDIRECT) {
                     throw new BuildException(
                             "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address, or ADD --checksum"
-                                    .formatted(address, answer.statusCode()));
+                                    .formatted(address, response.statusCode()));
                 }
                 String digest = "sha256:" + write(body, file, allowance);
                 if (!checksum.isEmpty() && !checksum.equals(digest)) {
@@ -73,7 +73,7 @@ final class Downloads {
             }
             return new Download(
                     name.isEmpty() ? "download" : name,
-                    modified(answer.headers().firstValue("Last-Modified").orElse("")));
+                    modified(response.headers().firstValue("Last-Modified").orElse("")));
         } catch (BuildException known) {
             throw known;
         } catch (IOException | IllegalArgumentException failed) {
@@ -87,20 +87,20 @@ final class Downloads {
             throws IOException, InterruptedException {
         URI uri = first;
         for (int hop = 0; ; hop++) {
-            HttpResponse<InputStream> answer = client.send(
+            HttpResponse<InputStream> response = client.send(
                     HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
                     WebClient.Trust.SYSTEM,
                     _ -> new TimedBody(DownloadLimit.SILENCE),
                     () -> false);
-            Optional<URI> next = WebClient.redirect(answer)
+            Optional<URI> next = WebClient.redirect(response)
                     .map(uri::resolve)
                     .filter(to -> "https".equals(to.getScheme())
                             || (isChecked && "http".equals(to.getScheme()))
-                            || answer.uri().getScheme().equals(to.getScheme()));
+                            || response.uri().getScheme().equals(to.getScheme()));
             if (next.isEmpty() || hop == MOST_REDIRECTS) {
-                return answer;
+                return response;
             }
-            answer.body().close();
+            response.body().close();
             uri = next.get();
         }
     }

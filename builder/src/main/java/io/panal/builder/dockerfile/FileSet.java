@@ -127,9 +127,9 @@ final class FileSet implements AutoCloseable {
         if (!Globs.isPattern(cleaned)) {
             return resolve(cleaned).isPresent() ? List.of(cleaned) : List.of();
         }
-        Glob wanted = Globs.path(cleaned);
+        Glob requested = Globs.path(cleaned);
         return files.keySet().stream()
-                .filter(path -> !path.isEmpty() && wanted.matches(path))
+                .filter(path -> !path.isEmpty() && requested.matches(path))
                 .toList();
     }
 

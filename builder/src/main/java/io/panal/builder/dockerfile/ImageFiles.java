@@ -15,9 +15,9 @@ final class ImageFiles {
 
     /// Writes all files that the paths or patterns may match: everything below the directory before the first
     /// wildcard.
-    static void write(TarWriter tar, List<String> wanted) throws IOException {
+    static void write(TarWriter tar, List<String> requested) throws IOException {
         TreeSet<String> roots = new TreeSet<>();
-        for (String each : wanted) {
+        for (String each : requested) {
             Path plain = Path.of("/");
             for (Path part : FileNames.path("/" + each).normalize()) {
                 if (part.toString().matches(".*[*?\\[].*")) {

@@ -41,8 +41,8 @@ record Instruction(
         return place.first();
     }
 
-    BuildException refuse(String why) {
-        return new BuildException("dockerfile parse error on line %d: %s".formatted(line(), why)).at(place);
+    BuildException refuse(String reason) {
+        return new BuildException("dockerfile parse error on line %d: %s".formatted(line(), reason)).at(place);
     }
 
     /// The value of a flag that may be given once; empty if it is missing.

@@ -8,40 +8,40 @@ import java.util.regex.Pattern;
 ///
 /// Source: chmod(1). The error message is that of Docker 28.5.
 ///
-/// @param wanted empty to keep permissions unchanged
-record Permissions(String wanted) {
+/// @param requested empty to keep permissions unchanged
+record Permissions(String requested) {
     private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)([-+=])([rwxXst]*)");
     private static final int EXECUTABLE = 0111;
 
-    static Permissions of(String wanted) throws BuildException {
-        boolean digits = wanted.matches("[0-7]{1,5}") && Integer.parseInt(wanted, 8) <= 07777;
-        boolean words = !wanted.isEmpty();
-        for (String clause : wanted.split(",", -1)) {
+    static Permissions of(String requested) throws BuildException {
+        boolean digits = requested.matches("[0-7]{1,5}") && Integer.parseInt(requested, 8) <= 07777;
+        boolean words = !requested.isEmpty();
+        for (String clause : requested.split(",", -1)) {
             words &= CLAUSE.matcher(clause).matches();
         }
-        if (!wanted.isEmpty() && !digits && !words) {
+        if (!requested.isEmpty() && !digits && !words) {
             throw new BuildException("invalid chmod parameter: '%s'. it should be octal string and between 0 and 07777"
-                    .formatted(wanted));
+                    .formatted(requested));
         }
-        return new Permissions(wanted);
+        return new Permissions(requested);
     }
 
     TarEntry applied(TarEntry entry) {
-        if (wanted.isEmpty() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+        if (requested.isEmpty() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
             return entry;
         }
         return entry.permitting(mode(entry.mode(), entry.kind() == TarEntry.Kind.DIRECTORY));
     }
 
     int mode(int before, boolean isDirectory) {
-        if (wanted.isEmpty()) {
+        if (requested.isEmpty()) {
             return before;
         }
-        if (Character.isDigit(wanted.charAt(0))) {
-            return Integer.parseInt(wanted, 8);
+        if (Character.isDigit(requested.charAt(0))) {
+            return Integer.parseInt(requested, 8);
         }
         int mode = before;
-        for (String text : wanted.split(",", -1)) {
+        for (String text : requested.split(",", -1)) {
             Matcher clause = CLAUSE.matcher(text);
             if (clause.matches()) {
                 mode = changed(mode, clause, isDirectory);

@@ -23,7 +23,7 @@ public final class RemoteContexts {
 
     /// @param dockerfile the name that a download gets if it is not an archive
     /// @param keepsHistory whether a repository keeps its `.git`
-    public record Wanted(String address, String dockerfile, boolean keepsHistory) {}
+    public record Request(String address, String dockerfile, boolean keepsHistory) {}
 
     public static boolean isRemote(String address) {
         return Downloads.isAddress(address) || repository(address).isPresent();
@@ -35,20 +35,20 @@ public final class RemoteContexts {
 
     /// @param lent the client's ssh agent and tokens, for private repositories
     /// @param archive receives the files, uncompressed
-    public static void fetch(Wanted wanted, Build.Entrusted lent, Path archive)
+    public static void fetch(Request request, Build.Entrusted lent, Path archive)
             throws IOException, InterruptedException {
-        Optional<Repositories.Address> repository = repository(wanted.address());
+        Optional<Repositories.Address> repository = repository(request.address());
         if (repository.isPresent()) {
-            Repositories.fetch(repository.get(), wanted.keepsHistory(), "", lent, archive);
+            Repositories.fetch(repository.get(), request.keepsHistory(), "", lent, archive);
             return;
         }
-        if (!Downloads.isAddress(wanted.address())) {
-            throw new BuildException("remoteURL (%s) could not be recognized as URL".formatted(wanted.address()));
+        if (!Downloads.isAddress(request.address())) {
+            throw new BuildException("remoteURL (%s) could not be recognized as URL".formatted(request.address()));
         }
         Path download = archive.resolveSibling(archive.getFileName() + ".download");
         try {
-            var _ = Downloads.fetch(wanted.address(), "", download);
-            convert(download, wanted.dockerfile(), archive);
+            var _ = Downloads.fetch(request.address(), "", download);
+            convert(download, request.dockerfile(), archive);
         } finally {
             Files.deleteIfExists(download);
         }

@@ -71,13 +71,13 @@ final class Repositories {
         try {
             Path clone = Files.createDirectory(place.resolve("files"));
             Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.withoutLogin()));
-            String wanted = address.reference().isEmpty() ? "HEAD" : address.reference();
-            if (wanted.startsWith("-")) {
-                throw new BuildException("invalid reference of git: " + wanted);
+            String requested = address.reference().isEmpty() ? "HEAD" : address.reference();
+            if (requested.startsWith("-")) {
+                throw new BuildException("invalid reference of git: " + requested);
             }
             git.run("init", "--quiet", "--template=", ".");
             git.run("remote", "add", "origin", address.withoutLogin());
-            git.run("checkout", "--quiet", "--detach", fetch(git, wanted), "--");
+            git.run("checkout", "--quiet", "--detach", fetch(git, requested), "--");
             git.run("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
             String head = git.run("rev-parse", "HEAD").strip();
             if (!commit.isEmpty() && !head.startsWith(commit)) {
@@ -93,15 +93,15 @@ final class Repositories {
     }
 
     /// @return git's name for the commit
-    private static String fetch(Git git, String wanted) throws IOException, InterruptedException {
+    private static String fetch(Git git, String requested) throws IOException, InterruptedException {
         try {
-            git.run("fetch", "--quiet", "--depth=1", "--", "origin", wanted);
+            git.run("fetch", "--quiet", "--depth=1", "--", "origin", requested);
             return "FETCH_HEAD";
         } catch (BuildException _) {
             // A plain web server cannot cut the history, and no server finds a commit by the beginning of its id.
-            boolean isCommit = wanted.matches("[0-9a-f]{7,64}");
-            git.run("fetch", "--quiet", "--", "origin", isCommit ? "+refs/heads/*:refs/remotes/origin/*" : wanted);
-            return isCommit ? wanted : "FETCH_HEAD";
+            boolean isCommit = requested.matches("[0-9a-f]{7,64}");
+            git.run("fetch", "--quiet", "--", "origin", isCommit ? "+refs/heads/*:refs/remotes/origin/*" : requested);
+            return isCommit ? requested : "FETCH_HEAD";
         }
     }
 
@@ -149,13 +149,13 @@ final class Repositories {
 
     private static void write(Path clone, String directory, Path archive) throws IOException {
         // Only directories inside the repository are accepted, because a link in it may lead anywhere.
-        Path wanted = clone.resolve(FileNames.path(FileNames.clean(directory)));
-        if (!Files.isDirectory(wanted) || !wanted.toRealPath().startsWith(clone.toRealPath())) {
+        Path requested = clone.resolve(FileNames.path(FileNames.clean(directory)));
+        if (!Files.isDirectory(requested) || !requested.toRealPath().startsWith(clone.toRealPath())) {
             throw new BuildException("the repository has no directory " + directory);
         }
         try (var out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
-            FileArchive.write(tar, wanted.toRealPath(), ".");
+            FileArchive.write(tar, requested.toRealPath(), ".");
             tar.finish();
         }
     }

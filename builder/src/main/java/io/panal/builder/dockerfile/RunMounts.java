@@ -67,11 +67,11 @@ final class RunMounts {
         ///
         /// @param directory the command's working directory
         String target(String directory, String otherwise) throws BuildException {
-            String wanted = field("target").isEmpty() ? otherwise : field("target");
+            String requested = field("target").isEmpty() ? otherwise : field("target");
             Path target = Path.of(directory.isEmpty() ? "/" : directory)
-                    .resolve(wanted)
+                    .resolve(requested)
                     .normalize();
-            if (wanted.isEmpty() || target.equals(Path.of("/"))) {
+            if (requested.isEmpty() || target.equals(Path.of("/"))) {
                 throw new BuildException("invalid mount target \"/\"");
             }
             return target.toString();

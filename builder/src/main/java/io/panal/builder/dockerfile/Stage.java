@@ -180,12 +180,12 @@ final class Stage {
     }
 
     /// Says for which platform the image is. It keeps its variant if only the architecture is named.
-    private void declare(Platform wanted) {
+    private void declare(Platform requested) {
         Platform imagePlatform = draft.platform();
-        if (!wanted.equals(imagePlatform)
-                && !wanted.equals(new Platform(imagePlatform.os(), imagePlatform.architecture(), ""))) {
-            draft.platform(wanted);
-            settings.add("platform " + wanted);
+        if (!requested.equals(imagePlatform)
+                && !requested.equals(new Platform(imagePlatform.os(), imagePlatform.architecture(), ""))) {
+            draft.platform(requested);
+            settings.add("platform " + requested);
         }
     }
 

@@ -35,10 +35,10 @@ final class StageCommands {
     /// @param known the build's arguments, as `docker history` shows them before the command
     /// @param script a file that the command runs; empty for none
     /// @param mounts the mounts with the sources of their files
-    record WordSplitter(List<String> words, String known, Optional<Path> script, List<Wanted> mounts) {}
+    record WordSplitter(List<String> words, String known, Optional<Path> script, List<MountRequest> mounts) {}
 
     /// @param source empty for the context, and for mounts without files
-    private record Wanted(RunMounts.Wish wish, Optional<Builder.Source> source) {}
+    private record MountRequest(RunMounts.Wish wish, Optional<Builder.Source> source) {}
 
     final class Prepared implements AutoCloseable {
         private final Instruction instruction;
@@ -66,7 +66,7 @@ final class StageCommands {
             instruction.documents().forEach(document -> key.append('\n').append(document.text()));
             key.append("\n").append(instruction.flags());
             volumes().forEach(volume -> key.append("\nvolume ").append(volume));
-            for (Wanted mount : words.mounts()) {
+            for (MountRequest mount : words.mounts()) {
                 if (mount.wish().type().equals("bind")) {
                     key.append('\n').append(fingerprint(mount));
                 }
@@ -74,7 +74,7 @@ final class StageCommands {
             return key.toString();
         }
 
-        private String fingerprint(Wanted mount) throws IOException {
+        private String fingerprint(MountRequest mount) throws IOException {
             String path = mount.wish().field("source");
             return switch (mount.source()
                     .orElse(new Builder.Source.Archive(builder.build().context()))) {
@@ -91,7 +91,7 @@ final class StageCommands {
             all.addAll(environment);
             all.addAll(proxies);
             List<Build.Mount> mounts = new ArrayList<>();
-            for (Wanted mount : words.mounts()) {
+            for (MountRequest mount : words.mounts()) {
                 mounts.addAll(mount(mount, draft.text("WorkingDir"), all));
             }
             words.script()
@@ -124,10 +124,11 @@ final class StageCommands {
     Prepared prepare(Instruction instruction, ImageDraft draft, BuildVariables scope)
             throws IOException, InterruptedException {
         Map<String, String> variables = scope.variables(draft.environment());
-        List<Wanted> mounts = new ArrayList<>();
+        List<MountRequest> mounts = new ArrayList<>();
         for (RunMounts.Wish wish : RunMounts.wishes(instruction, variables)) {
             String from = wish.field("from");
-            mounts.add(new Wanted(wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.source(from, stage))));
+            mounts.add(new MountRequest(
+                    wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.source(from, stage))));
         }
         List<String> declared = scope.declared();
         String known = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
@@ -158,19 +159,20 @@ final class StageCommands {
     }
 
     /// @param environment receives the variables that the mount needs
-    private List<Build.Mount> mount(Wanted wanted, String directory, List<String> environment) throws IOException {
-        RunMounts.Wish wish = wanted.wish();
+    private List<Build.Mount> mount(MountRequest requested, String directory, List<String> environment)
+            throws IOException {
+        RunMounts.Wish wish = requested.wish();
         return switch (wish.type()) {
             case "tmpfs" -> List.of(new Build.Mount.Memory(wish.target(directory, ""), size(wish.field("size"))));
-            case "cache" -> List.of(cache(wanted, directory));
+            case "cache" -> List.of(cache(requested, directory));
             case "secret" -> secret(wish, directory, environment);
             case "ssh" -> agent(wish, directory, environment);
             default -> {
                 boolean shared = !wish.isSet("readwrite");
                 String path = wish.field("source");
-                Path files = wanted.source().isEmpty()
+                Path files = requested.source().isEmpty()
                         ? mounted.ofContext(path, shared)
-                        : switch (wanted.source().get()) {
+                        : switch (requested.source().get()) {
                             case Builder.Source.Image(StoredImage image) -> mounted.ofImage(image, path, shared);
                             case Builder.Source.Archive(Path archive) -> mounted.ofArchive(archive, path, shared);
                         };
@@ -179,12 +181,12 @@ final class StageCommands {
         };
     }
 
-    private Build.Mount cache(Wanted wanted, String directory) throws BuildException {
-        RunMounts.Wish wish = wanted.wish();
+    private Build.Mount cache(MountRequest requested, String directory) throws BuildException {
+        RunMounts.Wish wish = requested.wish();
         String target = wish.target(directory, "");
-        Build.Fill fill = wanted.source().isEmpty()
+        Build.Fill fill = requested.source().isEmpty()
                 ? _ -> {}
-                : place -> mounted.write(wanted.source().get(), wish.field("source"), place);
+                : place -> mounted.write(requested.source().get(), wish.field("source"), place);
         Build.Sharing sharing = switch (wish.field("sharing")) {
             case "private" -> Build.Sharing.PRIVATE;
             case "locked" -> Build.Sharing.LOCKED;

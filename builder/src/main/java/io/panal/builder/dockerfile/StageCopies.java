@@ -100,12 +100,12 @@ final class StageCopies implements AutoCloseable {
         }
     }
 
-    private FileSet files(Builder.Source source, List<String> wanted) throws IOException {
+    private FileSet files(Builder.Source source, List<String> requested) throws IOException {
         return switch (source) {
             case Builder.Source.Archive(Path archive) -> gathering.open(archive);
             case Builder.Source.Image(StoredImage image) -> {
                 Path archive = gathering.file();
-                builder.images().files(image, wanted, archive);
+                builder.images().files(image, requested, archive);
                 yield gathering.open(archive);
             }
         };

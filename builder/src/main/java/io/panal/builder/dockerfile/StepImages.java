@@ -142,11 +142,11 @@ final class StepImages {
     }
 
     /// Writes an image's files into an archive: all that the paths or patterns may match.
-    void files(StoredImage image, List<String> wanted, Path archive) throws IOException {
+    void files(StoredImage image, List<String> requested, Path archive) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             containers.filesOf(Optional.of(image), () -> {
-                ImageFiles.write(tar, wanted);
+                ImageFiles.write(tar, requested);
                 return true;
             });
             tar.finish();

@@ -170,12 +170,12 @@ final class WordSplitter {
                 yield set.isPresent() ? instead : "";
             }
             case '?' -> {
-                String why = word('}', false, false);
+                String reason = word('}', false, false);
                 yield set.orElseThrow(() -> new BuildException("%s: %s"
                         .formatted(
                                 name,
-                                !why.isEmpty()
-                                        ? why
+                                !reason.isEmpty()
+                                        ? reason
                                         : "is not allowed to be " + (value.isPresent() ? "empty" : "unset"))));
             }
             case '#', '%' -> trimmed(value.orElse(""), how, word('}', false, true));

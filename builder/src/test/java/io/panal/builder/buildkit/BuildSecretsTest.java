@@ -73,11 +73,11 @@ class BuildSecretsTest {
     private static String ask(Path agent) throws IOException {
         try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(agent))) {
             socket.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
-            ByteBuffer answer = ByteBuffer.allocate(5);
-            while (answer.hasRemaining() && socket.read(answer) >= 0) {
+            ByteBuffer response = ByteBuffer.allocate(5);
+            while (response.hasRemaining() && socket.read(response) >= 0) {
                 Thread.onSpinWait();
             }
-            return new String(answer.array(), UTF_8);
+            return new String(response.array(), UTF_8);
         }
     }
 

@@ -69,10 +69,10 @@ class DockerfileTest {
             # syntax=some/other:1         | syntax some/other:1 is not supported
             # escape=x                    | invalid escape token 'x' does not match
             """)
-    void whatCannotBeReadIsRefusedWithItsLine(String text, String why) {
+    void whatCannotBeReadIsRefusedWithItsLine(String text, String reason) {
         assertThatThrownBy(() -> Dockerfile.parse(text))
                 .hasMessageStartingWith("dockerfile parse error on line 1: ")
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -107,9 +107,9 @@ class DockerfileTest {
             ${X^}              | unsupported modifier (^) in substitution
             "x                 | unexpected end of statement while looking for matching double-quote
             """)
-    void aWrongVariableIsRefused(String text, String why) {
+    void aWrongVariableIsRefused(String text, String reason) {
         assertThatThrownBy(() -> WordSplitter.fill(text, Map.of("X", "one", "E", ""), '\\', new TextBudget()))
-                .hasMessage(why);
+                .hasMessage(reason);
     }
 
     @Test
@@ -168,8 +168,8 @@ class DockerfileTest {
 
     @ParameterizedTest(name = "{0} of {1} is {2}")
     @CsvSource({"755, 644, 755", "u=rwX, 644, 644", "a+X, 744, 755", "go-r, 644, 600", "u=rwx;g=rx;o=, 777, 750"})
-    void modesAreChangedAsByChmod(String wanted, String before, String after) throws BuildException {
-        int mode = Permissions.of(wanted.replace(';', ',')).mode(Integer.parseInt(before, 8), false);
+    void modesAreChangedAsByChmod(String expected, String before, String after) throws BuildException {
+        int mode = Permissions.of(expected.replace(';', ',')).mode(Integer.parseInt(before, 8), false);
 
         assertThat(Integer.toOctalString(mode)).isEqualTo(after);
     }

@@ -17,8 +17,8 @@ class HealthchecksTest {
 
     @ParameterizedTest
     @CsvSource({"500us, cannot be less than 1ms", "-1s, cannot be less than 1ms", "5, missing unit in duration"})
-    void anUnusableIntervalIsRefused(String text, String why) {
-        assertThatThrownBy(() -> check(text)).hasMessageContaining(why);
+    void anUnusableIntervalIsRefused(String text, String reason) {
+        assertThatThrownBy(() -> check(text)).hasMessageContaining(reason);
     }
 
     private static ObjectNode check(String interval) throws BuildException {

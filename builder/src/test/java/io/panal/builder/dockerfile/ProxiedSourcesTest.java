@@ -32,10 +32,10 @@ class ProxiedSourcesTest {
         Outside.override(Map.of(
                 "HTTP_PROXY", "ann:m@rker@127.0.0.1:" + proxy.getAddress().getPort()));
         try {
-            var wanted = new RemoteContexts.Wanted(address, "Dockerfile", false);
+            var request = new RemoteContexts.Request(address, "Dockerfile", false);
 
             assertThatIOException()
-                    .isThrownBy(() -> RemoteContexts.fetch(wanted, Build.Entrusted.NOTHING, directory.resolve("a")))
+                    .isThrownBy(() -> RemoteContexts.fetch(request, Build.Entrusted.NOTHING, directory.resolve("a")))
                     .withMessageNotContaining("rker");
             assertThat(asked).isNotEmpty().allMatch(url -> url.startsWith(address));
         } finally {

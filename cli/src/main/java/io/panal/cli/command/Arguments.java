@@ -41,23 +41,23 @@ public final class Arguments {
         if (count >= least && count <= most) {
             return;
         }
-        String wanted;
+        String expected;
         if (most == 0) {
-            wanted = "accepts no arguments";
+            expected = "accepts no arguments";
         } else if (least == most) {
-            wanted = "requires " + counted(least);
+            expected = "requires " + counted(least);
         } else if (most == Integer.MAX_VALUE) {
-            wanted = "requires at least " + counted(least);
+            expected = "requires at least " + counted(least);
         } else if (least == 0) {
-            wanted = "requires at most " + counted(most);
+            expected = "requires at most " + counted(most);
         } else {
-            wanted = "requires at least " + least + " and at most " + counted(most);
+            expected = "requires at least " + least + " and at most " + counted(most);
         }
         // The docker client says "See" here and "Run" everywhere else.
         String verb = most == Integer.MAX_VALUE ? "See" : "Run";
         String program = usage.path().substring(0, usage.path().indexOf(' '));
         throw CommandFailure.because(
-                program + ": '" + usage.path() + "' " + wanted + "\n\n" + usage.line() + "\n\n" + more(verb, usage));
+                program + ": '" + usage.path() + "' " + expected + "\n\n" + usage.line() + "\n\n" + more(verb, usage));
     }
 
     private static String counted(int count) {
@@ -130,12 +130,13 @@ public final class Arguments {
     }
 
     /// docker's error for an invalid value of an option.
-    public CommandFailure invalid(String flag, String value, String why) {
+    public CommandFailure invalid(String flag, String value, String reason) {
         for (Flag known : usage.flags()) {
             if (known.name().equals(flag)) {
                 return CommandFailure.exiting(
                         125,
-                        Reader.invalid(known, value, why).text() + "\n\n" + usage.line() + "\n\n" + more("Run", usage));
+                        Reader.invalid(known, value, reason).text() + "\n\n" + usage.line() + "\n\n"
+                                + more("Run", usage));
             }
         }
         throw new IllegalStateException("no such flag: " + flag);
@@ -244,9 +245,9 @@ public final class Arguments {
             all.add(value);
         }
 
-        static CommandFailure invalid(Flag flag, String value, String why) {
+        static CommandFailure invalid(Flag flag, String value, String reason) {
             return CommandFailure.because(
-                    "invalid argument \"" + value + "\" for \"" + flag.called() + "\" flag: " + why);
+                    "invalid argument \"" + value + "\" for \"" + flag.called() + "\" flag: " + reason);
         }
 
         private @Nullable Flag find(String name) {

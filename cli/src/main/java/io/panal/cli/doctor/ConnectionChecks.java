@@ -38,8 +38,8 @@ final class ConnectionChecks {
             }
         }
         int whole = mtu(host, address) - HEADERS_BYTES;
-        boolean answers = host.run("ping", "-c", "1", "-W", "1", address).isGood();
-        if (answers
+        boolean responds = host.run("ping", "-c", "1", "-W", "1", address).isGood();
+        if (responds
                 && whole > 0
                 && !host.run("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "" + whole, address)
                         .isGood()) {

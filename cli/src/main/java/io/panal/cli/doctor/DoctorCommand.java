@@ -142,10 +142,10 @@ public final class DoctorCommand implements Subcommand.Action {
 
     /// A daemon that hangs is what this command must report, not share.
     private static <T> T inTime(Callable<T> question) throws IOException {
-        var answer = new FutureTask<>(question);
-        Thread.ofPlatform().daemon().start(answer);
+        var response = new FutureTask<>(question);
+        Thread.ofPlatform().daemon().start(response);
         try {
-            return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof IOException refused ? refused : new IOException(failed.getCause());
         } catch (TimeoutException _) {

@@ -55,8 +55,8 @@ final class HostChecks {
     /// The fifth word in the second line, as defined by POSIX.
     ///
     /// @return 0 for file systems that do not report it
-    private static int used(InspectedHost.Outcome answer) {
-        List<String> lines = answer.out().lines().toList();
+    private static int used(InspectedHost.Outcome response) {
+        List<String> lines = response.out().lines().toList();
         String[] words = lines.size() < 2 ? new String[0] : lines.get(1).strip().split("\\s+", -1);
         return words.length > 4 && words[4].matches("[0-9]+%")
                 ? Integer.parseInt(words[4].substring(0, words[4].length() - 1))

@@ -47,9 +47,9 @@ final class Drivers {
     private static void requireOwn(Arguments arguments, String driver) throws CommandFailure {
         for (var flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {
-                var why = refusal(flag.name(), driver);
-                if (!why.isEmpty()) {
-                    throw CommandFailure.because("--%s: %s".formatted(flag.name(), why));
+                var reason = refusal(flag.name(), driver);
+                if (!reason.isEmpty()) {
+                    throw CommandFailure.because("--%s: %s".formatted(flag.name(), reason));
                 }
             }
         }

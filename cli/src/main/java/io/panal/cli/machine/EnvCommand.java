@@ -60,7 +60,7 @@ final class EnvCommand implements Subcommand.Action {
                 + shell.set("DOCKER_HOST", machine.url())
                 + shell.set("DOCKER_CERT_PATH", machines.certificates(name).toString())
                 + shell.set("DOCKER_MACHINE_NAME", name.text());
-        if (proxy.isWanted()) {
+        if (proxy.isRequested()) {
             text += shell.set(proxy.variable(), proxy.listWith(machine.address().toString()));
         }
         return text + shell.hint(line(proxy.arguments()));
@@ -72,7 +72,7 @@ final class EnvCommand implements Subcommand.Action {
                 + shell.unset("DOCKER_CERT_PATH")
                 + shell.unset("DOCKER_MACHINE_NAME");
         var proxy = new Proxy(arguments, session);
-        if (proxy.isWanted()) {
+        if (proxy.isRequested()) {
             text += shell.unset(proxy.variable());
         }
         return text + shell.hint(line(arguments));
@@ -93,7 +93,7 @@ final class EnvCommand implements Subcommand.Action {
 
     /// The list of hosts without a proxy. An existing lower-case variable keeps its name.
     private record Proxy(Arguments arguments, Session session) {
-        boolean isWanted() {
+        boolean isRequested() {
             return arguments.isOn("no-proxy");
         }
 

@@ -109,8 +109,8 @@ final class ListCommand implements Subcommand.Action {
 
     static String render(String format, List<MachineListing> listings, String dockerHost) {
         var isTable = format.startsWith(TABLE);
-        var wanted = format.strip().equals(TABLE) ? DEFAULT_TABLE : format;
-        var text = isTable ? wanted.substring(TABLE.length()).strip() : wanted;
+        var requested = format.strip().equals(TABLE) ? DEFAULT_TABLE : format;
+        var text = isTable ? requested.substring(TABLE.length()).strip() : requested;
         var template = FormatTemplates.parse(text.replace("\\t", "\t").replace("\\n", "\n"));
         var out = new StringBuilder();
         if (isTable) {

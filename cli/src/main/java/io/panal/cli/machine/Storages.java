@@ -34,8 +34,8 @@ final class Storages {
     }
 
     private static MachineSite site(Arguments arguments, Session session) throws MachineFailure {
-        var wanted = arguments.text("storage-path", session.variable("MACHINE_STORAGE_PATH"));
-        var storage = wanted.isEmpty() ? MachineSite.DEFAULT_STORAGE : Path.of(wanted);
+        var requested = arguments.text("storage-path", session.variable("MACHINE_STORAGE_PATH"));
+        var storage = requested.isEmpty() ? MachineSite.DEFAULT_STORAGE : Path.of(requested);
         var home = session.variable("PANAL_HOME");
         if (home.isEmpty()) {
             throw new MachineFailure("PANAL_HOME is not set: start this program with its launcher, panal");

@@ -70,12 +70,12 @@ final class NetworkDoctor implements Subcommand.Action {
             return 1;
         }
         if (talks) {
-            session.out().println(asWanted(nodes));
+            session.out().println(asDesired(nodes));
         }
         return 0;
     }
 
-    private static String asWanted(List<JsonObject> nodes) {
+    private static String asDesired(List<JsonObject> nodes) {
         return nodes.size() == 1
                 ? "The networks of %s have no differences.".formatted(name(nodes.getFirst()))
                 : "The networks of %d nodes have no differences.".formatted(nodes.size());
@@ -104,9 +104,9 @@ final class NetworkDoctor implements Subcommand.Action {
         return node.text("Hostname").isEmpty() ? node.text("ID") : node.text("Hostname");
     }
 
-    private static List<Map<String, @Nullable Object>> rows(JsonObject answer, boolean mended) {
+    private static List<Map<String, @Nullable Object>> rows(JsonObject response, boolean mended) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject node : answer.trees("Nodes")) {
+        for (JsonObject node : response.trees("Nodes")) {
             for (JsonObject each : node.trees("Differences")) {
                 rows.add(Map.of(
                         "Node", name(node),

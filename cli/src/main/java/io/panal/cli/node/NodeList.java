@@ -83,11 +83,11 @@ final class NodeList implements Subcommand.Action {
     }
 
     private static String tlsStatus(JsonObject node, JsonObject info) {
-        JsonObject wanted = info.tree("Swarm.Cluster.TLSInfo");
+        JsonObject expected = info.tree("Swarm.Cluster.TLSInfo");
         JsonObject held = node.tree("Description.TLSInfo");
-        if (wanted.map().isEmpty() || held.map().isEmpty()) {
+        if (expected.map().isEmpty() || held.map().isEmpty()) {
             return "Unknown";
         }
-        return wanted.map().equals(held.map()) ? "Ready" : "Needs Rotation";
+        return expected.map().equals(held.map()) ? "Ready" : "Needs Rotation";
     }
 }

@@ -121,11 +121,12 @@ final class NodeRebalance implements Subcommand.Action {
     }
 
     private static String line(JsonObject move) {
-        String why = move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
+        String reason =
+                move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
         return switch (move.text("State")) {
-            case "starting" -> "starting on " + move.text("To") + why;
+            case "starting" -> "starting on " + move.text("To") + reason;
             case "moved" -> "runs on " + move.text("To");
-            case "failed" -> "did not start on " + move.text("To") + why;
+            case "failed" -> "did not start on " + move.text("To") + reason;
             case "stayed" -> "stays on " + move.text("From");
             default -> "";
         };

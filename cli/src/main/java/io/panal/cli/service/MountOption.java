@@ -28,8 +28,8 @@ final class MountOption {
         return mounts;
     }
 
-    private CommandFailure invalid(String value, String why) {
-        return arguments.invalid(flag, value, why);
+    private CommandFailure invalid(String value, String reason) {
+        return arguments.invalid(flag, value, reason);
     }
 
     private JsonObject mount(String value) throws CommandFailure {

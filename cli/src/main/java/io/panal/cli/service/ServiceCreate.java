@@ -33,10 +33,10 @@ final class ServiceCreate implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Spec spec = spec(arguments, session);
-        ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
+        ResolvedImage response = ResolvedImage.of(session, spec, arguments);
         JsonObject created = session.engine()
-                .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), answer.headers());
-        List<String> warnings = new ArrayList<>(answer.warnings());
+                .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), response.headers());
+        List<String> warnings = new ArrayList<>(response.warnings());
         warnings.addAll(created.texts("Warnings"));
         if (!created.text("Warning").isEmpty()) {
             warnings.add(created.text("Warning"));

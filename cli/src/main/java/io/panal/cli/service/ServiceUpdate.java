@@ -49,9 +49,9 @@ final class ServiceUpdate implements Subcommand.Action {
         String headers = "";
         if (arguments.has("image") && !rollback) {
             spec.container().put("Image", arguments.text("image"));
-            ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
-            headers = answer.headers();
-            warnings.addAll(answer.warnings());
+            ResolvedImage response = ResolvedImage.of(session, spec, arguments);
+            headers = response.headers();
+            warnings.addAll(response.warnings());
         } else if (arguments.isOn("with-registry-auth")) {
             headers = RegistryLogin.header(
                     session.configuration(), spec.container().text("Image"));

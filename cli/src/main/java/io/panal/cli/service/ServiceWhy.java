@@ -47,7 +47,7 @@ final class ServiceWhy implements Subcommand.Action {
         long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
         session.out()
                 .println("%d of %d tasks of %s run."
-                        .formatted(standing.running() - finished, standing.wanted(), service.text("Spec.Name")));
+                        .formatted(standing.running() - finished, standing.desired(), service.text("Spec.Name")));
         if (finished > 0) {
             session.out()
                     .println(

@@ -12,17 +12,17 @@ import java.util.Map;
 /// Names for ids. Each is requested only once. An id without a name, or with `--no-resolve`, stays unchanged.
 public final class NameLookups {
     private final EngineClient engine;
-    private final boolean wanted;
+    private final boolean isEnabled;
     private final Map<String, String> known = new HashMap<>();
 
-    /// @param wanted false for `--no-resolve`
-    public NameLookups(EngineClient engine, boolean wanted) {
+    /// @param isEnabled false for `--no-resolve`
+    public NameLookups(EngineClient engine, boolean isEnabled) {
         this.engine = engine;
-        this.wanted = wanted;
+        this.isEnabled = isEnabled;
     }
 
     public String node(String id) throws IOException {
-        if (!wanted || id.isEmpty()) {
+        if (!isEnabled || id.isEmpty()) {
             return id;
         }
         String name = known.get("node " + id);
@@ -37,7 +37,7 @@ public final class NameLookups {
     }
 
     public String service(String id) throws IOException {
-        if (!wanted || id.isEmpty()) {
+        if (!isEnabled || id.isEmpty()) {
             return id;
         }
         String name = known.get("service " + id);

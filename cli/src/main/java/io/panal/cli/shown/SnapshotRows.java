@@ -10,10 +10,10 @@ import java.time.temporal.ChronoUnit;
 public final class SnapshotRows {
     private SnapshotRows() {}
 
-    /// @param answer has them as `Snapshots`
-    public static String table(JsonObject answer) {
+    /// @param response has them as `Snapshots`
+    public static String table(JsonObject response) {
         var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\tSWARM\n");
-        for (JsonObject snapshot : answer.trees("Snapshots")) {
+        for (JsonObject snapshot : response.trees("Snapshots")) {
             text.append("%s\t%s\t%s\t%s\t%s\t%s\n"
                     .formatted(
                             snapshot.text("ID"),

@@ -81,13 +81,13 @@ final class BuildContext {
         }
         for (Path file : files) {
             String name = above + FileNames.text(file.getFileName());
-            boolean isWanted = !isExcluded(name);
-            if (isWanted) {
+            boolean isIncluded = !isExcluded(name);
+            if (isIncluded) {
                 add(file, name);
             }
             // An excluded directory often holds a container's data, which this user may not read.
             if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-                    && (isWanted || (hasExceptions() && Files.isReadable(file)))) {
+                    && (isIncluded || (hasExceptions() && Files.isReadable(file)))) {
                 addBelow(file, name + "/");
             }
         }

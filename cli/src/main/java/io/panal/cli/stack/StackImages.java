@@ -60,9 +60,9 @@ final class StackImages {
         return images;
     }
 
-    private static CommandFailure failed(ImageBuild build, String why) {
-        return CommandFailure.because(
-                "%s: could not build %s, so the stack is unchanged: %s".formatted(build.place(), build.image(), why));
+    private static CommandFailure failed(ImageBuild build, String reason) {
+        return CommandFailure.because("%s: could not build %s, so the stack is unchanged: %s"
+                .formatted(build.place(), build.image(), reason));
     }
 
     private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
@@ -82,8 +82,8 @@ final class StackImages {
                 BuildContext.write(build, out);
             }
             String target = "/v" + session.engine().version() + target(query, build);
-            var answer = EngineClient.checked(connection.send("POST", target, headers, body, -1));
-            show(answer.body(), session);
+            var response = EngineClient.checked(connection.send("POST", target, headers, body, -1));
+            show(response.body(), session);
         }
     }
 
@@ -97,8 +97,8 @@ final class StackImages {
         return target.toString();
     }
 
-    private static void show(InputStream answer, Session session) throws IOException {
-        try (Json.Sequence lines = Json.sequence(answer)) {
+    private static void show(InputStream response, Session session) throws IOException {
+        try (Json.Sequence lines = Json.sequence(response)) {
             for (Object line = lines.next(); line != null; line = lines.next()) {
                 JsonObject message = JsonObject.of(line);
                 if (message.has("error")) {

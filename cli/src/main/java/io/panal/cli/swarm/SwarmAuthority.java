@@ -113,16 +113,16 @@ final class SwarmAuthority implements Subcommand.Action {
     }
 
     private static boolean look(Display display, JsonObject swarm, List<JsonObject> nodes) {
-        JsonObject wanted = swarm.tree("TLSInfo");
-        display.line(ROOT, "sha256:" + Hashes.hex(wanted.text("TrustRoot")));
+        JsonObject expected = swarm.tree("TLSInfo");
+        display.line(ROOT, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
         int certificates = 0;
         int roots = 0;
         for (JsonObject node : nodes) {
             JsonObject held = node.tree("Description.TLSInfo");
-            boolean issued = held.text("CertIssuerPublicKey").equals(wanted.text("CertIssuerPublicKey"))
-                    && held.text("CertIssuerSubject").equals(wanted.text("CertIssuerSubject"));
+            boolean issued = held.text("CertIssuerPublicKey").equals(expected.text("CertIssuerPublicKey"))
+                    && held.text("CertIssuerSubject").equals(expected.text("CertIssuerSubject"));
             certificates += issued ? 1 : 0;
-            roots += held.text("TrustRoot").equals(wanted.text("TrustRoot")) ? 1 : 0;
+            roots += held.text("TrustRoot").equals(expected.text("TrustRoot")) ? 1 : 0;
         }
         boolean issuedAll = certificates == nodes.size() && !swarm.isTrue("RootRotationInProgress");
         display.bar(CERTIFICATES, "", certificates, nodes.size(), "nodes");

@@ -74,17 +74,17 @@ public final class ShellCompletion {
     }
 
     /// The hidden command that the scripts call with the words so far; the last word may be incomplete.
-    public Subcommand answer() {
+    public Subcommand responder() {
         CommandUsage usage = CommandUsage.of(
                 "panal __complete",
                 "[WORD...]",
                 "Complete a line",
                 "",
                 new CommandUsage.Arity(0, Integer.MAX_VALUE, true));
-        return new Subcommand.Leaf(usage, this::answer);
+        return new Subcommand.Leaf(usage, this::respond);
     }
 
-    private int answer(Arguments arguments, Session session) {
+    private int respond(Arguments arguments, Session session) {
         if (commandLine == null) {
             return 1;
         }

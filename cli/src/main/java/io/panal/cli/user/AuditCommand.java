@@ -54,19 +54,19 @@ public final class AuditCommand {
         for (String bound : List.of("since", "until")) {
             path = arguments.has(bound) ? path.with(bound, Timestamps.seconds(arguments.text(bound))) : path;
         }
-        JsonObject answer = session.engine().get(path);
+        JsonObject response = session.engine().get(path);
         if (arguments.isOn("json")) {
-            answer.trees("Lines").forEach(line -> session.out().println(Json.compact(line.map())));
+            response.trees("Lines").forEach(line -> session.out().println(Json.compact(line.map())));
         } else {
             session.out()
-                    .print(Columns.align(answer.trees("Lines").stream()
+                    .print(Columns.align(response.trees("Lines").stream()
                             .map(AuditCommand::row)
                             .collect(Collectors.joining(
                                     "", String.join("\t", COLUMNS).toUpperCase(Locale.ROOT) + "\n", ""))));
         }
         session.out().flush();
-        answer.texts("Problems").forEach(why -> session.err().println("Warning: " + Printable.line(why, 500)));
-        return answer.texts("Problems").isEmpty() ? 0 : 1;
+        response.texts("Problems").forEach(reason -> session.err().println("Warning: " + Printable.line(reason, 500)));
+        return response.texts("Problems").isEmpty() ? 0 : 1;
     }
 
     private static String row(JsonObject line) {

@@ -134,7 +134,7 @@ final class TransferWatch {
             }
             Optional<String> awaited = awaited(volume);
             tell(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
-            open = open.or(() -> awaited.map(why -> "%s, but not in use yet (%s)".formatted(where, why)));
+            open = open.or(() -> awaited.map(reason -> "%s, but not in use yet (%s)".formatted(where, reason)));
         }
 
         if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
@@ -143,13 +143,13 @@ final class TransferWatch {
         if (open.isEmpty()) {
             for (JsonObject volume : volumes) {
                 String volumeName = volume.text("Name");
-                String former = kind.equals("move")
+                String previous = kind.equals("move")
                         ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(volumeName)
                         : volume.number("Epoch") > 1 && kind.equals("restore")
                                 ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(volumeName)
                                 : "";
-                session.out().println("Volume %s is on %s.%s".formatted(volumeName, volume.text("Hostname"), former));
+                session.out().println("Volume %s is on %s.%s".formatted(volumeName, volume.text("Hostname"), previous));
             }
         }
         return open.isEmpty();

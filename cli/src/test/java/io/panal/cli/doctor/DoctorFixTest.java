@@ -32,12 +32,12 @@ class DoctorFixTest {
     private final class Daemon implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) {
-            String answer = "{\"DockerRootDir\":\"/var/lib/panal\"}";
+            String response = "{\"DockerRootDir\":\"/var/lib/panal\"}";
             if (path.contains("/repair") && !hasRule && Files.exists(root.resolve("etc/panal/open-firewall"))) {
                 hasRule = true;
-                answer = "{\"Nodes\":[{\"Differences\":[{\"What\":\"a rule\",\"Found\":\"missing\"}]}]}";
+                response = "{\"Nodes\":[{\"Differences\":[{\"What\":\"a rule\",\"Found\":\"missing\"}]}]}";
             }
-            return new Response(200, Map.of(), new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
+            return new Response(200, Map.of(), new ByteArrayInputStream(response.getBytes(StandardCharsets.UTF_8)));
         }
 
         @Override

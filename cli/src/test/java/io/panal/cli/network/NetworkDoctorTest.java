@@ -40,12 +40,12 @@ class NetworkDoctorTest {
     private final class Node implements EngineTransport {
         @Override
         public Response send(String method, String path, String headers, byte[] body) {
-            String answer = path.endsWith("/_ping") ? "OK" : state;
+            String response = path.endsWith("/_ping") ? "OK" : state;
             asked.add(URLDecoder.decode(path, StandardCharsets.UTF_8));
             if (path.contains("/repair")) {
                 state = WELL;
             }
-            return new Response(200, Map.of(), new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
+            return new Response(200, Map.of(), new ByteArrayInputStream(response.getBytes(StandardCharsets.UTF_8)));
         }
 
         @Override

@@ -38,11 +38,11 @@ class RegistryCommandTest {
             if (place.startsWith("/swarm/update")) {
                 keeper = JsonObject.of(Json.read(body)).strings("Labels").getOrDefault("panal.registry", "");
             }
-            byte[] answer = answer(place).getBytes(StandardCharsets.UTF_8);
-            return new Response(200, Map.of(), new ByteArrayInputStream(answer));
+            byte[] response = respond(place).getBytes(StandardCharsets.UTF_8);
+            return new Response(200, Map.of(), new ByteArrayInputStream(response));
         }
 
-        private String answer(String place) {
+        private String respond(String place) {
             return switch (place.replaceFirst("[?].*", "")) {
                 case "/info" -> "{\"Swarm\":{\"NodeID\":\"a1\"}}";
                 case "/nodes" ->

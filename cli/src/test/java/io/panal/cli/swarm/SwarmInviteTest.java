@@ -30,11 +30,11 @@ class SwarmInviteTest {
                 asked.add(method + " " + path.replaceFirst("^/v[0-9.]+", "") + " "
                         + new String(body, StandardCharsets.UTF_8));
             }
-            byte[] answer = method.equals("POST") && path.endsWith("/invitations")
+            byte[] response = method.equals("POST") && path.endsWith("/invitations")
                     ? "{\"URL\":\"https://[fd00::1]:3000/join?SECRET\",\"PublicKey\":\"sha256//KEY=\"}"
                             .getBytes(StandardCharsets.UTF_8)
                     : new byte[0];
-            return new Response(200, Map.of(), new ByteArrayInputStream(answer));
+            return new Response(200, Map.of(), new ByteArrayInputStream(response));
         }
 
         @Override

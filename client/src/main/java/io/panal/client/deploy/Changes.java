@@ -37,13 +37,13 @@ record Changes(
                 new ArrayList<>());
         changes.addParts(present, target, holders);
         Map<String, String> networks = present.networks();
-        Set<String> wanted = new HashSet<>();
+        Set<String> desired = new HashSet<>();
         for (JsonObject spec : specs) {
-            wanted.add(spec.text("Name"));
+            desired.add(spec.text("Name"));
             changes.addService(present, spec, networks);
         }
         present.services().forEach((name, service) -> {
-            if (!wanted.contains(name)) {
+            if (!desired.contains(name)) {
                 changes.addRest(new DeploymentStep.RemoveService(service), prune, changes.gone);
             }
         });
@@ -81,8 +81,8 @@ record Changes(
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject file : target.of(kind)) {
                 switch (holders.of(kind).get(file.text("Name"))) {
-                    case FileVersions.FileVersion.ToMake(String _, JsonObject body, JsonObject former) ->
-                        parts.add(new DeploymentStep.Make(kind, body, former));
+                    case FileVersions.FileVersion.ToMake(String _, JsonObject body, JsonObject previous) ->
+                        parts.add(new DeploymentStep.Make(kind, body, previous));
                     case FileVersions.FileVersion.There(String _, JsonObject object) ->
                         relabel(kind, object, file.strings("Labels"));
                     case null -> throw new IllegalStateException("nothing holds " + file.text("Name"));
@@ -91,9 +91,9 @@ record Changes(
         }
     }
 
-    private void relabel(ObjectKind kind, JsonObject object, Map<String, String> wanted) {
+    private void relabel(ObjectKind kind, JsonObject object, Map<String, String> desired) {
         Map<String, String> actual = object.strings("Spec.Labels");
-        Map<String, String> labels = new HashMap<>(wanted);
+        Map<String, String> labels = new HashMap<>(desired);
         String version = actual.get(Label.VERSION_OF.key());
         if (version != null) {
             labels.put(Label.VERSION_OF.key(), version);
@@ -112,12 +112,12 @@ record Changes(
             services.add(new DeploymentStep.Create(spec));
             return;
         }
-        JsonObject former = CanonicalSpec.of(service.tree("Spec"), networks);
-        JsonObject wanted = CanonicalSpec.of(spec, networks);
-        if (former.equals(wanted)) {
+        JsonObject previous = CanonicalSpec.of(service.tree("Spec"), networks);
+        JsonObject desired = CanonicalSpec.of(spec, networks);
+        if (previous.equals(desired)) {
             unchanged.add(name);
         } else {
-            services.add(new DeploymentStep.Update(service, spec, former, wanted));
+            services.add(new DeploymentStep.Update(service, spec, previous, desired));
         }
     }
 

@@ -14,8 +14,8 @@ sealed interface DeploymentStep {
 
     /// Creates a network, secret or config.
     ///
-    /// @param former the version that this one replaces; empty if there is none
-    record Make(ObjectKind kind, JsonObject body, JsonObject former) implements DeploymentStep {
+    /// @param previous the version that this one replaces; empty if there is none
+    record Make(ObjectKind kind, JsonObject body, JsonObject previous) implements DeploymentStep {
         @Override
         public String subject() {
             return kind.word() + " " + body.text("Name");
@@ -38,9 +38,10 @@ sealed interface DeploymentStep {
     }
 
     /// @param service the current service
-    /// @param former the current specification, canonical
-    /// @param wanted the new specification, canonical
-    record Update(JsonObject service, JsonObject spec, JsonObject former, JsonObject wanted) implements DeploymentStep {
+    /// @param previous the current specification, canonical
+    /// @param desired the new specification, canonical
+    record Update(JsonObject service, JsonObject spec, JsonObject previous, JsonObject desired)
+            implements DeploymentStep {
         @Override
         public String subject() {
             return "service " + spec.text("Name");

@@ -22,40 +22,40 @@ final class Differences {
     private Differences() {}
 
     /// Compares two canonical specifications.
-    static List<String> ofServices(JsonObject former, JsonObject wanted) {
+    static List<String> ofServices(JsonObject previous, JsonObject desired) {
         var comparison = new Differences();
-        comparison.members("", former, wanted);
+        comparison.members("", previous, desired);
         return comparison.lines;
     }
 
-    private void members(String path, JsonObject former, JsonObject wanted) {
-        var names = new TreeSet<>(former.map().keySet());
-        names.addAll(wanted.map().keySet());
+    private void members(String path, JsonObject previous, JsonObject desired) {
+        var names = new TreeSet<>(previous.map().keySet());
+        names.addAll(desired.map().keySet());
         for (String name : names) {
             value(
                     path.isEmpty() ? name : path + "." + name,
-                    former.map().get(name),
-                    wanted.map().get(name));
+                    previous.map().get(name),
+                    desired.map().get(name));
         }
     }
 
-    private void value(String path, @Nullable Object former, @Nullable Object wanted) {
+    private void value(String path, @Nullable Object previous, @Nullable Object desired) {
         boolean isSaidElsewhere = path.equals(IMAGE_LABEL) || path.endsWith("SecretID") || path.endsWith("ConfigID");
-        if (isSaidElsewhere || (former == null ? wanted == null : former.equals(wanted))) {
+        if (isSaidElsewhere || (previous == null ? desired == null : previous.equals(desired))) {
             return;
         }
-        if (former instanceof List || wanted instanceof List) {
-            elements(path, elements(former), elements(wanted));
-        } else if ((former == null || former instanceof Map) && (wanted == null || wanted instanceof Map)) {
-            members(path, JsonObject.of(former), JsonObject.of(wanted));
-        } else if (former instanceof String image && wanted instanceof String next && path.endsWith(".Image")) {
+        if (previous instanceof List || desired instanceof List) {
+            elements(path, elements(previous), elements(desired));
+        } else if ((previous == null || previous instanceof Map) && (desired == null || desired instanceof Map)) {
+            members(path, JsonObject.of(previous), JsonObject.of(desired));
+        } else if (previous instanceof String image && desired instanceof String next && path.endsWith(".Image")) {
             // Show digests only if the names are equal.
             boolean isMoved = ImageNames.withoutDigest(image).equals(ImageNames.withoutDigest(next));
             add("-", path, isMoved ? image : ImageNames.withoutDigest(image));
             add("+", path, isMoved ? next : ImageNames.withoutDigest(next));
         } else {
-            add("-", path, former);
-            add("+", path, wanted);
+            add("-", path, previous);
+            add("+", path, desired);
         }
     }
 
@@ -63,15 +63,15 @@ final class Differences {
         return value instanceof List<?> elements ? elements : List.of();
     }
 
-    private void elements(String path, List<?> former, List<?> wanted) {
-        List<Object> gone = new ArrayList<>(former);
-        gone.removeAll(wanted);
-        List<Object> come = new ArrayList<>(wanted);
-        come.removeAll(former);
+    private void elements(String path, List<?> previous, List<?> desired) {
+        List<Object> gone = new ArrayList<>(previous);
+        gone.removeAll(desired);
+        List<Object> come = new ArrayList<>(desired);
+        come.removeAll(previous);
         if (gone.isEmpty() && come.isEmpty()) {
             // Only the order differs.
-            gone.add(former);
-            come.add(wanted);
+            gone.add(previous);
+            come.add(desired);
         }
         boolean lookAlike = gone.stream()
                 .anyMatch(one -> come.stream()
@@ -91,12 +91,12 @@ final class Differences {
     }
 
     /// Compares two versions of a config: the lines of a text, or the names of a directory's files.
-    static List<String> ofContents(byte[] former, byte[] wanted) {
-        if (PackedFiles.isPacked(former) || PackedFiles.isPacked(wanted)) {
-            return cut(ofFiles(entries(former), entries(wanted)));
+    static List<String> ofContents(byte[] previous, byte[] desired) {
+        if (PackedFiles.isPacked(previous) || PackedFiles.isPacked(desired)) {
+            return cut(ofFiles(entries(previous), entries(desired)));
         }
-        String old = new String(former, StandardCharsets.UTF_8);
-        String fresh = new String(wanted, StandardCharsets.UTF_8);
+        String old = new String(previous, StandardCharsets.UTF_8);
+        String fresh = new String(desired, StandardCharsets.UTF_8);
         return (old + fresh).indexOf(0) < 0 ? cut(ofTexts(old, fresh)) : List.of("~ binary content");
     }
 
@@ -109,11 +109,12 @@ final class Differences {
         return entries;
     }
 
-    private static List<String> ofFiles(Map<String, PackedFiles.Entry> former, Map<String, PackedFiles.Entry> wanted) {
+    private static List<String> ofFiles(
+            Map<String, PackedFiles.Entry> previous, Map<String, PackedFiles.Entry> desired) {
         Map<String, String> signs = new TreeMap<>();
-        former.keySet().forEach(path -> signs.put(path, "- "));
-        wanted.forEach((path, entry) -> {
-            PackedFiles.Entry old = former.get(path);
+        previous.keySet().forEach(path -> signs.put(path, "- "));
+        desired.forEach((path, entry) -> {
+            PackedFiles.Entry old = previous.get(path);
             signs.put(path, old == null ? "+ " : old.isSameAs(entry) ? "" : "~ ");
         });
         signs.values().removeIf(String::isEmpty);
@@ -123,9 +124,9 @@ final class Differences {
     }
 
     /// Compares two texts without their common beginning and end.
-    private static List<String> ofTexts(String former, String wanted) {
-        List<String> old = former.lines().toList();
-        List<String> fresh = wanted.lines().toList();
+    private static List<String> ofTexts(String previous, String desired) {
+        List<String> old = previous.lines().toList();
+        List<String> fresh = desired.lines().toList();
         int start = 0;
         while (start < Math.min(old.size(), fresh.size()) && old.get(start).equals(fresh.get(start))) {
             start++;

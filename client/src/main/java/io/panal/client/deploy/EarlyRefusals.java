@@ -55,16 +55,16 @@ final class EarlyRefusals {
         JsonObject task = present.services()
                 .getOrDefault(pin.service(), JsonObject.empty())
                 .tree("Spec.TaskTemplate");
-        Optional<String> former = task.texts("Placement.Constraints").stream()
+        Optional<String> previous = task.texts("Placement.Constraints").stream()
                 .filter(constraint -> constraint.startsWith("node.id==") && !constraint.equals(pin.constraint()))
                 .findFirst();
         for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {
-            if (former.isPresent()
+            if (previous.isPresent()
                     && mount.text("Type").equals("bind")
                     && pin.data().equals(Optional.of(mount.text("Target")))) {
                 refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node; or remove"
                                 + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
-                        .formatted(pin.place(), pin.service(), mount.text("Source"), former.get()));
+                        .formatted(pin.place(), pin.service(), mount.text("Source"), previous.get()));
             }
         }
     }
@@ -232,49 +232,49 @@ final class EarlyRefusals {
     }
 
     /// Networks are immutable.
-    private static void network(JsonObject wanted, JsonObject existing, List<String> refusals) {
+    private static void network(JsonObject desired, JsonObject existing, List<String> refusals) {
         Map<String, String> differences = new HashMap<>();
         for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
             compare(
                     member,
-                    Boolean.toString(wanted.isTrue(member)),
+                    Boolean.toString(desired.isTrue(member)),
                     Boolean.toString(existing.isTrue(member)),
                     differences);
         }
-        compare("Driver", driver(wanted), driver(existing), differences);
+        compare("Driver", driver(desired), driver(existing), differences);
         Map<String, String> options = new TreeMap<>(existing.strings("Options"));
-        Map<String, String> wantedOptions = new TreeMap<>(wanted.strings("Options"));
+        Map<String, String> desiredOptions = new TreeMap<>(desired.strings("Options"));
         options.remove(VXLAN);
-        wantedOptions.remove(VXLAN);
-        compare("Options", wantedOptions.toString(), options.toString(), differences);
+        desiredOptions.remove(VXLAN);
+        compare("Options", desiredOptions.toString(), options.toString(), differences);
         Set<String> subnets = new HashSet<>();
         existing.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
-        for (JsonObject subnet : wanted.trees("IPAM.Config")) {
+        for (JsonObject subnet : desired.trees("IPAM.Config")) {
             if (subnet.has("Subnet") && !subnets.contains(subnet.text("Subnet"))) {
                 differences.put("Subnet", "%s, and the file says %s".formatted(subnets, subnet.text("Subnet")));
             }
         }
         differences.forEach((member, words) -> refusals.add(
                 "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
-                        .formatted(wanted.text("Name"), member, words)));
+                        .formatted(desired.text("Name"), member, words)));
     }
 
     private static String driver(JsonObject network) {
         return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
     }
 
-    private static void compare(String member, String wanted, String actual, Map<String, String> differences) {
-        if (!wanted.equals(actual)) {
-            differences.put(member, actual + ", and the file says " + wanted);
+    private static void compare(String member, String desired, String actual, Map<String, String> differences) {
+        if (!desired.equals(actual)) {
+            differences.put(member, actual + ", and the file says " + desired);
         }
     }
 
     private static void mode(JsonObject spec, JsonObject service, List<String> refusals) {
-        String wanted = modeOf(spec);
+        String desired = modeOf(spec);
         String currentMode = modeOf(service.tree("Spec"));
-        if (!wanted.equals(currentMode)) {
+        if (!desired.equals(currentMode)) {
             refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
-                    .formatted(spec.text("Name"), currentMode, wanted));
+                    .formatted(spec.text("Name"), currentMode, desired));
         }
     }
 

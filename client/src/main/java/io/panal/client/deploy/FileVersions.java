@@ -37,8 +37,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
 
         /// It must be created.
         ///
-        /// @param former the newest object with other content; empty if there is none
-        record ToMake(String name, JsonObject body, JsonObject former) implements FileVersion {}
+        /// @param previous the newest object with other content; empty if there is none
+        record ToMake(String name, JsonObject body, JsonObject previous) implements FileVersion {}
     }
 
     static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
@@ -75,11 +75,11 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
     private static FileVersion holder(
             EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> there) throws IOException {
         String name = file.text("Name");
-        JsonObject former = JsonObject.empty();
+        JsonObject previous = JsonObject.empty();
         for (JsonObject object : there.values()) {
             if (fileOf(object).equals(name)) {
-                if (object.text("CreatedAt").compareTo(former.text("CreatedAt")) > 0) {
-                    former = object;
+                if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
+                    previous = object;
                 }
                 if (holds(engine, kind, object, file)) {
                     return new FileVersion.There(object.text("Spec.Name"), object);
@@ -87,14 +87,14 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
             }
         }
         if (!there.containsKey(name)) {
-            return new FileVersion.ToMake(name, file, former);
+            return new FileVersion.ToMake(name, file, previous);
         }
         String hash = hash(
                 kind == ObjectKind.SECRET ? engine.get(Operation.SWARM_INSPECT).text("ID") : "", file);
         String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
         JsonObject body = file.copy().put("Name", version);
         body.make("Labels").put(Label.VERSION_OF.key(), name);
-        return new FileVersion.ToMake(version, body, former);
+        return new FileVersion.ToMake(version, body, previous);
     }
 
     private static boolean holds(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)

@@ -58,12 +58,12 @@ public record ImagePinning(
             String header = sendsLogins ? RegistryLogin.header(configuration, image) : "";
             works.add(engine -> Registry.ask(engine, image, header));
         }
-        List<Optional<Registry>> answers = requests.all(works);
+        List<Optional<Registry>> responses = requests.all(works);
         Map<String, Registry> found = new LinkedHashMap<>();
         built.forEach((image, pushedTo) -> pushedTo.ifPresent(registry -> found.put(image, registry)));
         for (int i = 0; i < asked.size(); i++) {
             String image = asked.get(i);
-            answers.get(i).ifPresent(registry -> found.put(image, registry));
+            responses.get(i).ifPresent(registry -> found.put(image, registry));
         }
         List<JsonObject> specs = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -109,10 +109,10 @@ public record ImagePinning(
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {
-        Object wanted = spec.at("TaskTemplate.Placement.Platforms");
+        Object desired = spec.at("TaskTemplate.Placement.Platforms");
         registry.pin(spec.make("TaskTemplate"), image);
-        if (wanted != null) {
-            spec.make("TaskTemplate.Placement").put("Platforms", wanted);
+        if (desired != null) {
+            spec.make("TaskTemplate.Placement").put("Platforms", desired);
         }
     }
 

@@ -41,8 +41,8 @@ public record KeptFile(long number, String text, String variables, String create
         String start = stack.length() <= LONGEST_STACK ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =
                 Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
-        List<JsonObject> former = all(engine, stack);
-        if (former.stream().anyMatch(config -> numberOf(config) >= number)) {
+        List<JsonObject> previous = all(engine, stack);
+        if (previous.stream().anyMatch(config -> numberOf(config) >= number)) {
             return false;
         }
         try {
@@ -58,7 +58,7 @@ public record KeptFile(long number, String text, String variables, String create
             }
             throw refused;
         }
-        for (JsonObject config : former) {
+        for (JsonObject config : previous) {
             engine.delete(Operation.CONFIG_REMOVE, config.text("ID"));
         }
         return true;

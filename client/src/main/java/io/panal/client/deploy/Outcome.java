@@ -13,9 +13,9 @@ import java.util.Optional;
 
 /// The result of a step.
 ///
-/// @param answer the response of the daemon to a step that creates an object or updates a service, otherwise empty
+/// @param response the response of the daemon to a step that creates an object or updates a service, otherwise empty
 /// @param failure the error if it failed
-record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> failure) {
+record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> failure) {
     /// What the request for a service has besides its spec.
     ///
     /// @param header registry credentials
@@ -46,7 +46,7 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
                 .map(port -> PortConfig.addressIn(port.text("Name")))
                 .filter(address -> !address.isEmpty())
                 .toList();
-        return answer.texts("Warnings").stream()
+        return response.texts("Warnings").stream()
                 .filter(warning -> addresses.stream().anyMatch(warning::contains))
                 .map(warning -> "Warning: " + step.subject() + ": " + warning)
                 .toList();

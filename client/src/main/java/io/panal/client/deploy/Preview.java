@@ -39,13 +39,13 @@ final class Preview {
 
     private void step(DeploymentStep step) {
         switch (step) {
-            case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject former)
-            when !former.map().isEmpty() -> {
+            case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject previous)
+            when !previous.map().isEmpty() -> {
                 line("~ " + step.subject() + ": a new version of "
-                        + source(body).orElse(FileVersions.fileOf(former)));
+                        + source(body).orElse(FileVersions.fileOf(previous)));
                 details(
                         kind == ObjectKind.CONFIG
-                                ? Differences.ofContents(bytes(former.text("Spec.Data")), bytes(body.text("Data")))
+                                ? Differences.ofContents(bytes(previous.text("Spec.Data")), bytes(body.text("Data")))
                                 : List.of());
             }
             case DeploymentStep.Make make ->
@@ -60,7 +60,7 @@ final class Preview {
             }
             case DeploymentStep.Update update -> {
                 line("~ " + step.subject() + ": " + tasks(update));
-                details(Differences.ofServices(update.former(), update.wanted()));
+                details(Differences.ofServices(update.previous(), update.desired()));
             }
             case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> line("- " + step.subject());
         }
@@ -76,12 +76,12 @@ final class Preview {
 
     private static String tasks(DeploymentStep.Update update) {
         if (update.service().has("JobStatus")) {
-            return extensions(update.wanted()).schedule().isPresent() ? "from its next run on" : "it runs again";
+            return extensions(update.desired()).schedule().isPresent() ? "from its next run on" : "it runs again";
         }
         if (replacesTasks(update)) {
             return "its tasks are replaced";
         }
-        return update.former().texts(CONSTRAINTS).containsAll(update.wanted().texts(CONSTRAINTS))
+        return update.previous().texts(CONSTRAINTS).containsAll(update.desired().texts(CONSTRAINTS))
                 ? "its tasks keep running"
                 : "its tasks are replaced on nodes that no longer fit";
     }
@@ -92,13 +92,13 @@ final class Preview {
 
     /// Whether the update replaces running tasks. Placement and further ingress ports do not.
     private static boolean replacesTasks(DeploymentStep.Update update) {
-        return !Objects.equals(template(update.former()), template(update.wanted()))
-                || !extensions(update.former())
+        return !Objects.equals(template(update.previous()), template(update.desired()))
+                || !extensions(update.previous())
                         .ofTask()
-                        .equals(extensions(update.wanted()).ofTask())
-                || !ports(update.former(), "host").equals(ports(update.wanted(), "host"))
-                || (ports(update.former(), "").isEmpty()
-                        && !ports(update.wanted(), "").isEmpty());
+                        .equals(extensions(update.desired()).ofTask())
+                || !ports(update.previous(), "host").equals(ports(update.desired(), "host"))
+                || (ports(update.previous(), "").isEmpty()
+                        && !ports(update.desired(), "").isEmpty());
     }
 
     private static JsonObject template(JsonObject spec) {

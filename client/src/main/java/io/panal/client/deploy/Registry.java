@@ -32,7 +32,7 @@ public record Registry(String digest, List<JsonObject> platforms) {
     public void pin(JsonObject task, String image) {
         String pinned = digest.isEmpty() || ImageNames.hasDigest(image) ? image : image + "@" + digest;
         task.make("ContainerSpec").put("Image", pinned);
-        List<Object> wanted = new ArrayList<>();
+        List<Object> desired = new ArrayList<>();
         for (JsonObject platform : platforms) {
             // An image for "arm" does not say which of its versions it needs.
             String architecture = platform.text("architecture");
@@ -43,10 +43,10 @@ public record Registry(String digest, List<JsonObject> platforms) {
             if (!platform.text("os").isEmpty()) {
                 one.put("OS", platform.text("os"));
             }
-            wanted.add(one.map());
+            desired.add(one.map());
         }
-        if (!wanted.isEmpty()) {
-            task.make("Placement").put("Platforms", wanted);
+        if (!desired.isEmpty()) {
+            task.make("Placement").put("Platforms", desired);
         }
     }
 

@@ -92,8 +92,8 @@ public final class Rollout {
             return standings.values().stream().mapToLong(ProgressState::running).sum();
         }
 
-        long wanted() {
-            return standings.values().stream().mapToLong(ProgressState::wanted).sum();
+        long desired() {
+            return standings.values().stream().mapToLong(ProgressState::desired).sum();
         }
 
         /// Whether the service has failed for good, or waits for one that has.
@@ -225,14 +225,14 @@ public final class Rollout {
                 && standing.lacking().stream().anyMatch(this::keepsFailing)) {
             standing = new ProgressState(
                     standing.running(),
-                    standing.wanted(),
+                    standing.desired(),
                     standing.lacking(),
                     "its tasks fail again and again; the swarm goes on trying");
         }
         return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
                 ? new ProgressState(
                         standing.running(),
-                        standing.wanted(),
+                        standing.desired(),
                         standing.lacking(),
                         "rolled back: " + service.text("UpdateStatus.Message"))
                 : standing;
@@ -265,7 +265,7 @@ public final class Rollout {
     private void show(Seen seen) {
         seen.standings().forEach(this::show);
         if (seen.services().size() > MOST_LINES) {
-            line(stack, seen.running() + " of " + seen.wanted() + " tasks run", true);
+            line(stack, seen.running() + " of " + seen.desired() + " tasks run", true);
         }
     }
 
@@ -278,7 +278,7 @@ public final class Rollout {
                 .findFirst()
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");
-        String text = standing.running() + " of " + standing.wanted() + " tasks run" + error;
+        String text = standing.running() + " of " + standing.desired() + " tasks run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
         line(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
@@ -298,8 +298,8 @@ public final class Rollout {
     private String reasons(Seen seen) throws IOException {
         var reasons = new Reasons(engine, session.now());
         List<String> lines = new ArrayList<>();
-        lines.add(
-                "stack %s does not run completely: %d of %d tasks run".formatted(stack, seen.running(), seen.wanted()));
+        lines.add("stack %s does not run completely: %d of %d tasks run"
+                .formatted(stack, seen.running(), seen.desired()));
         for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
             JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {

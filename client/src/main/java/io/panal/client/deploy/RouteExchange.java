@@ -24,8 +24,8 @@ final class RouteExchange {
 
     /// The updates that hold a name which another of the steps wants; none if two steps want the same name.
     static List<DeploymentStep.Update> holders(List<DeploymentStep> steps) {
-        Set<String> wanted = new HashSet<>();
-        if (!steps.stream().flatMap(step -> keys(step.spec()).stream()).allMatch(wanted::add)) {
+        Set<String> desired = new HashSet<>();
+        if (!steps.stream().flatMap(step -> keys(step.spec()).stream()).allMatch(desired::add)) {
             return List.of();
         }
         return steps.stream()
@@ -34,7 +34,7 @@ final class RouteExchange {
                 .filter(update -> update.service().strings("Spec.Labels").containsKey(Label.HTTPS.key()))
                 .filter(update -> keys(update.service().tree("Spec")).stream()
                         .anyMatch(key ->
-                                wanted.contains(key) && !keys(update.spec()).contains(key)))
+                                desired.contains(key) && !keys(update.spec()).contains(key)))
                 .toList();
     }
 
@@ -92,6 +92,6 @@ final class RouteExchange {
         engine.post(
                 path, update.service().tree("Spec").copy().put("Labels", labels).map());
         return new DeploymentStep.Update(
-                engine.get(Operation.SERVICE_INSPECT, id), update.spec(), update.former(), update.wanted());
+                engine.get(Operation.SERVICE_INSPECT, id), update.spec(), update.previous(), update.desired());
     }
 }

@@ -46,7 +46,7 @@ final class ServiceOrder {
     }
 
     void replace(DeploymentStep step) {
-        open.computeIfPresent(step.spec().text("Name"), (_, former) -> new Open(step, former.dependencies()));
+        open.computeIfPresent(step.spec().text("Name"), (_, previous) -> new Open(step, previous.dependencies()));
     }
 
     /// The steps of services that still have the ports for which others were refused.

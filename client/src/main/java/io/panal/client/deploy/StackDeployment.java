@@ -229,7 +229,7 @@ public final class StackDeployment {
         DeploymentStep step = done.step();
         String verb = switch (step) {
             case DeploymentStep.Make make -> {
-                ids.put(step.subject(), make.kind().idOf(done.answer()));
+                ids.put(step.subject(), make.kind().idOf(done.response()));
                 yield "Creating ";
             }
             case DeploymentStep.Create(JsonObject spec) -> {
@@ -295,23 +295,23 @@ public final class StackDeployment {
             if (step instanceof DeploymentStep.Update update) {
                 String name = update.spec().text("Name");
                 JsonObject before = first.services().getOrDefault(name, JsonObject.empty());
-                JsonObject former = before.map().isEmpty()
+                JsonObject previous = before.map().isEmpty()
                         ? before
                         : CanonicalSpec.of(before.tree("Spec"), now.present().networks());
-                if (!former.equals(update.former())) {
-                    throw overtaken(update.service(), former, update.former());
+                if (!previous.equals(update.previous())) {
+                    throw overtaken(update.service(), previous, update.previous());
                 }
             }
         }
     }
 
     /// Says what another client has changed, between two canonical specifications.
-    static CommandFailure overtaken(JsonObject service, JsonObject former, JsonObject now) {
+    static CommandFailure overtaken(JsonObject service, JsonObject previous, JsonObject now) {
         return CommandFailure.because(
                 "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
                         .formatted(
                                 service.text("Spec.Name"),
                                 service.text("UpdatedAt"),
-                                String.join("\n", Differences.ofServices(former, now))));
+                                String.join("\n", Differences.ofServices(previous, now))));
     }
 }

@@ -34,10 +34,11 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         List<DeploymentStep> steps = new ArrayList<>(changes.gone());
         steps.addAll(changes.services());
         steps.removeIf(step -> SwarmVolumes.named(step.spec()).isEmpty()
-                && SwarmVolumes.named(former(step)).isEmpty());
+                && SwarmVolumes.named(previous(step)).isEmpty());
         VolumeNotes notes = none();
         for (DeploymentStep step : changes.services()) {
-            VolumeUse.reconfigured(options(former(step)), options(step.spec())).forEach(what -> notes.warn(step, what));
+            VolumeUse.reconfigured(options(previous(step)), options(step.spec()))
+                    .forEach(what -> notes.warn(step, what));
         }
         if (steps.isEmpty()) {
             return notes;
@@ -58,7 +59,8 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                                         .toList()
                                 : uses,
                         swarm);
-                VolumeUse.displaced(places(former(step)), places(step.spec())).forEach(what -> notes.warn(step, what));
+                VolumeUse.displaced(places(previous(step)), places(step.spec()))
+                        .forEach(what -> notes.warn(step, what));
             }
         });
         return notes;
@@ -90,7 +92,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return places;
     }
 
-    private static JsonObject former(DeploymentStep step) {
+    private static JsonObject previous(DeploymentStep step) {
         return switch (step) {
             case DeploymentStep.Update update -> update.service().tree("Spec");
             case DeploymentStep.RemoveService(JsonObject service) -> service.tree("Spec");
@@ -123,7 +125,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
             warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
         }
         if (volume == null) {
-            boolean isNew = !SwarmVolumes.named(former(step)).contains(use.name())
+            boolean isNew = !SwarmVolumes.named(previous(step)).contains(use.name())
                     && !use.name().contains(StackPlan.UNKNOWN_ID);
             if (use.isPinned() && isNew && use.labels().containsKey("com.docker.stack.namespace")) {
                 facts.add(
@@ -131,7 +133,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
             }
         } else if (use.isPinned() || use.mayFollow()) {
             facts.add(SwarmVolumes.place(volume));
-            obstacle(step.spec(), volume, swarm).ifPresent(why -> warn(step, "will wait: " + why));
+            obstacle(step.spec(), volume, swarm).ifPresent(reason -> warn(step, "will wait: " + reason));
         } else if (VolumeUse.allowsPinning(use.labels())
                 || volume.texts("PinnedServices").contains(step.spec().text("Name"))) {
             warn(
@@ -190,7 +192,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     }
 
     private void leftBehind(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
-        JsonObject former = former(step);
+        JsonObject previous = previous(step);
         List<String> kept = uses.stream()
                 .map(use -> use.name()
                         .replace(
@@ -200,7 +202,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                                         : ""))
                 .toList();
         swarm.volumes().forEach((name, volume) -> {
-            if (volume.texts("PinnedServices").contains(former.text("Name")) && !kept.contains(name)) {
+            if (volume.texts("PinnedServices").contains(previous.text("Name")) && !kept.contains(name)) {
                 warn(step, "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.place(volume)));
             }
         });

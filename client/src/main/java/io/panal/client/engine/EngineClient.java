@@ -20,15 +20,15 @@ public final class EngineClient implements AutoCloseable {
 
     private final Supplier<EngineTransport> dial;
     private final EngineTransport connection;
-    private final String wanted;
+    private final String requested;
     private String version = "";
 
     /// @param dial connects to the daemon
-    /// @param wantedVersion the API version to use; empty to negotiate one with the daemon
-    public EngineClient(Supplier<EngineTransport> dial, String wantedVersion) {
+    /// @param desiredVersion the API version to use; empty to negotiate one with the daemon
+    public EngineClient(Supplier<EngineTransport> dial, String desiredVersion) {
         this.dial = dial;
         this.connection = dial.get();
-        this.wanted = wantedVersion;
+        this.requested = desiredVersion;
     }
 
     /// Another connection to the same daemon.
@@ -39,7 +39,7 @@ public final class EngineClient implements AutoCloseable {
     /// The negotiated API version, such as `1.41`.
     public String version() throws IOException {
         if (version.isEmpty()) {
-            version = wanted.isEmpty() ? agreed() : wanted;
+            version = requested.isEmpty() ? agreed() : requested;
         }
         return version;
     }
@@ -50,9 +50,9 @@ public final class EngineClient implements AutoCloseable {
     }
 
     private String agreed() throws IOException {
-        Response answer = connection.send("HEAD", Operation.SYSTEM_PING_HEAD.pattern(), "", EMPTY);
-        answer.bytes();
-        String offered = answer.header("api-version");
+        Response response = connection.send("HEAD", Operation.SYSTEM_PING_HEAD.pattern(), "", EMPTY);
+        response.bytes();
+        String offered = response.header("api-version");
         return offered.isEmpty() || number(offered) > number(NEWEST) ? NEWEST : offered;
     }
 
@@ -135,8 +135,8 @@ public final class EngineClient implements AutoCloseable {
     /// Opens an answer of unlimited length, on its own connection.
     public InputStream stream(RequestPath path) throws IOException {
         EngineTransport dialed = dial.get();
-        Response answer = checked(dialed.send("GET", "/v" + version() + path, "", EMPTY));
-        return new FilterInputStream(answer.body()) {
+        Response response = checked(dialed.send("GET", "/v" + version() + path, "", EMPTY));
+        return new FilterInputStream(response.body()) {
             @Override
             public void close() throws IOException {
                 dialed.close();
@@ -144,8 +144,8 @@ public final class EngineClient implements AutoCloseable {
         };
     }
 
-    private static @Nullable Object json(Response answer) throws IOException {
-        byte[] bytes = answer.bytes();
+    private static @Nullable Object json(Response response) throws IOException {
+        byte[] bytes = response.bytes();
         return bytes.length == 0 ? null : Json.read(bytes);
     }
 
@@ -154,20 +154,20 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// @throws RefusedException with the daemon's reason, if the status is an error
-    public static Response checked(Response answer) throws IOException {
-        if (answer.status() < 400) {
-            return answer;
+    public static Response checked(Response response) throws IOException {
+        if (response.status() < 400) {
+            return response;
         }
-        throw new RefusedException(answer.status(), reason(answer));
+        throw new RefusedException(response.status(), reason(response));
     }
 
-    private static String reason(Response answer) throws IOException {
-        byte[] bytes = answer.bytes();
+    private static String reason(Response response) throws IOException {
+        byte[] bytes = response.bytes();
         String text = new String(bytes, StandardCharsets.UTF_8).strip();
         if (text.startsWith("{")) {
             return JsonObject.of(Json.read(bytes)).text("message").strip();
         }
-        return text.isEmpty() ? "request returned " + answer.status() : text;
+        return text.isEmpty() ? "request returned " + response.status() : text;
     }
 
     @Override

@@ -68,7 +68,7 @@ public final class HttpConnection implements EngineTransport {
         } catch (UnsentException stopped) {
             return refusedEarly(fresh, stopped);
         }
-        return answer(fresh.in(), method.equals("HEAD"));
+        return readResponse(fresh.in(), method.equals("HEAD"));
     }
 
     /// The daemon has stopped reading the body.
@@ -82,7 +82,7 @@ public final class HttpConnection implements EngineTransport {
 
     private static Response refusedEarly(Wire wire, UnsentException stopped) throws IOException {
         try {
-            return answer(wire.in(), false);
+            return readResponse(wire.in(), false);
         } catch (IOException silent) {
             stopped.addSuppressed(silent);
             throw stopped;
@@ -134,10 +134,10 @@ public final class HttpConnection implements EngineTransport {
         System.arraycopy(body, 0, all, start.length, body.length);
         wire.out().write(all);
         wire.out().flush();
-        return answer(wire.in(), method.equals("HEAD"));
+        return readResponse(wire.in(), method.equals("HEAD"));
     }
 
-    private static Response answer(InputStream in, boolean headOnly) throws IOException {
+    private static Response readResponse(InputStream in, boolean headOnly) throws IOException {
         String line = line(in);
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
             throw new IOException("error during connect: the program that answers is not a Docker daemon");

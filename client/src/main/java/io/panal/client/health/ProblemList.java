@@ -25,9 +25,9 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
         try {
             RequestPath path = RequestPath.of(Operation.SYSTEM_PROBLEMS);
-            JsonObject answer = engine.get(isFresh ? path.with("fresh", 1) : path);
+            JsonObject response = engine.get(isFresh ? path.with("fresh", 1) : path);
             return Optional.of(new ProblemList(
-                    answer.text("Scope").equals("swarm"), answer.text("Node.ID"), answer.trees("Problems")));
+                    response.text("Scope").equals("swarm"), response.text("Node.ID"), response.trees("Problems")));
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 return Optional.empty();

@@ -54,8 +54,8 @@ final class JobProgress implements ServiceProgress {
         String done = padded(completed, Long.toString(total).length());
         display.bar("job progress", done + " out of " + total + " complete", completed, total);
         int digits = Long.toString(concurrent).length();
-        long wanted = Math.min(total - completed, concurrent);
-        display.line("active tasks", padded(active, digits) + " out of " + padded(wanted, digits) + " tasks");
+        long desired = Math.min(total - completed, concurrent);
+        display.line("active tasks", padded(active, digits) + " out of " + padded(desired, digits) + " tasks");
     }
 
     static String padded(long number, int width) {

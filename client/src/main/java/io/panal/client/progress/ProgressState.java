@@ -16,10 +16,10 @@ import java.util.TreeMap;
 /// A service's progress.
 ///
 /// @param running tasks that run or have finished successfully
-/// @param wanted tasks that should run
+/// @param desired tasks that should run
 /// @param lacking slots or nodes without such a task, each with its tasks, newest first
 /// @param failure why the remaining tasks will never run; empty if they still may
-public record ProgressState(long running, long wanted, List<List<JsonObject>> lacking, String failure) {
+public record ProgressState(long running, long desired, List<List<JsonObject>> lacking, String failure) {
 
     private static final String RUNS_ONCE =
             "its command ends with status 0, and the swarm starts it again and again: to"
@@ -38,10 +38,12 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         }
         Map<String, List<JsonObject>> places = places(tasks, mode.has("Global"));
         // During an update, some nodes have no task of the current specification yet.
-        long wanted = mode.has("Global")
+        long desired = mode.has("Global")
                 ? Math.max(
                         service.number("ServiceStatus.DesiredTasks"),
-                        places.values().stream().filter(ProgressState::isWanted).count())
+                        places.values().stream()
+                                .filter(ProgressState::isDesired)
+                                .count())
                 : mode.has("Replicated.Replicas") ? mode.number("Replicated.Replicas") : 1;
         long running = 0;
         List<List<JsonObject>> lacking = new ArrayList<>();
@@ -51,7 +53,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
                     .anyMatch(task -> States.isRunning(task) && activeNodes.contains(task.text("NodeID")));
             if (runs || isFinished(place)) {
                 running++;
-            } else if (isWanted(place)) {
+            } else if (isDesired(place)) {
                 lacking.add(place);
                 failure = keepsCompleting(service, place) ? RUNS_ONCE : failure;
             } else if (hasFailed(place)) {
@@ -59,7 +61,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
                 failure = "a task failed, and its restart policy allows no other";
             }
         }
-        return new ProgressState(Math.min(running, wanted), wanted, lacking, running >= wanted ? "" : failure);
+        return new ProgressState(Math.min(running, desired), desired, lacking, running >= desired ? "" : failure);
     }
 
     /// How many of [#running] have in fact completed, and get no successor; 0 for a job.
@@ -85,7 +87,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
 
     /// Whether the service is global, and wants no task.
     public boolean isNowhere(JsonObject service) {
-        return wanted == 0
+        return desired == 0
                 && (service.has("Spec.Mode.Global")
                         || (service.has("Spec.Mode.GlobalJob")
                                 && !service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())));
@@ -93,7 +95,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
 
     /// Whether all wanted tasks run.
     public boolean isDone() {
-        return running >= wanted && failure.isEmpty();
+        return running >= desired && failure.isEmpty();
     }
 
     private static String paused(JsonObject service) {
@@ -116,7 +118,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
                 isGlobal);
         JsonObject job = service.tree("Spec.Mode.ReplicatedJob");
         long total = job.has("TotalCompletions") ? job.number("TotalCompletions") : 1;
-        long wanted = isGlobal ? places.size() : total;
+        long desired = isGlobal ? places.size() : total;
         long completed = 0;
         List<List<JsonObject>> lacking = new ArrayList<>();
         String failure = "";
@@ -129,7 +131,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
                 failure = isOver ? "a task failed, and its restart policy allows no other" : failure;
             }
         }
-        return new ProgressState(completed, wanted, lacking, completed >= wanted ? "" : failure);
+        return new ProgressState(completed, desired, lacking, completed >= desired ? "" : failure);
     }
 
     /// Tasks by slot, or by node for global services, newest first.
@@ -159,17 +161,17 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
     }
 
     /// Whether one of the tasks should run.
-    private static boolean isWanted(List<JsonObject> place) {
-        return place.stream().anyMatch(task -> States.wanted(task) <= States.RUNNING);
+    private static boolean isDesired(List<JsonObject> place) {
+        return place.stream().anyMatch(task -> States.desired(task) <= States.RUNNING);
     }
 
     /// Whether the last task completed and will not be replaced.
     private static boolean isFinished(List<JsonObject> place) {
-        return !isWanted(place) && States.actual(place.getFirst()) == States.COMPLETE;
+        return !isDesired(place) && States.actual(place.getFirst()) == States.COMPLETE;
     }
 
     private static boolean hasFailed(List<JsonObject> place) {
-        return !isWanted(place)
+        return !isDesired(place)
                 && (place.getFirst().text("Status.State").equals("failed")
                         || place.getFirst().text("Status.State").equals("rejected"));
     }

@@ -43,7 +43,7 @@ public final class Reasons {
         }
         boolean homeless = !isUpdating
                 && standing.lacking().isEmpty()
-                && (standing.running() < standing.wanted() || standing.isNowhere(service));
+                && (standing.running() < standing.desired() || standing.isNowhere(service));
         for (List<JsonObject> place : standing.lacking()
                 .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
             lines.add(name + placeOf(place.getFirst()) + ": " + reason(place));

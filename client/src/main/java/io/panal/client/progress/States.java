@@ -19,7 +19,7 @@ final class States {
     static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(States::actual);
     /// Prefers the task with the lower desired state, then the one with the lower state.
     static final Comparator<JsonObject> BY_WISH =
-            Comparator.comparingInt(States::wanted).thenComparing(BY_STATE);
+            Comparator.comparingInt(States::desired).thenComparing(BY_STATE);
 
     private static final int LONGEST = 9;
     private static final int LONGEST_ERROR = 75;
@@ -46,7 +46,7 @@ final class States {
         };
     }
 
-    static int wanted(JsonObject task) {
+    static int desired(JsonObject task) {
         return number(task.text("DesiredState"));
     }
 
@@ -55,11 +55,11 @@ final class States {
     }
 
     static boolean isKnown(JsonObject task) {
-        return wanted(task) != 0 && actual(task) != 0;
+        return desired(task) != 0 && actual(task) != 0;
     }
 
     static boolean isRunning(JsonObject task) {
-        return wanted(task) <= RUNNING && actual(task) == RUNNING;
+        return desired(task) <= RUNNING && actual(task) == RUNNING;
     }
 
     /// Shows a task on its line: its error, or its state with a bar.
@@ -69,15 +69,15 @@ final class States {
             display.line(name, Text.cut(error.replace('\n', ' '), LONGEST_ERROR));
             return;
         }
-        if (endedToo || (wanted(task) <= RUNNING && actual(task) <= RUNNING)) {
+        if (endedToo || (desired(task) <= RUNNING && actual(task) <= RUNNING)) {
             String state = task.text("Status.State");
             display.bar(name, state + " ".repeat(Math.max(0, LONGEST - state.length())), actual(task), RUNNING);
         }
     }
 
-    static void overall(Display display, int running, long wanted, boolean rollback) {
+    static void overall(Display display, int running, long desired, boolean rollback) {
         String start = rollback ? "rolling back update: " : "";
-        display.line("overall progress", start + running + " out of " + wanted + " tasks");
+        display.line("overall progress", start + running + " out of " + desired + " tasks");
     }
 
     /// One task for each place, ordered by the places.

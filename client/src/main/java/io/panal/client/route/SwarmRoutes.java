@@ -90,12 +90,12 @@ public final class SwarmRoutes {
     }
 
     /// Prints the addresses of some services, each with the reason if it does not answer.
-    public static void printAddresses(ClientSession session, Predicate<String> isWanted)
+    public static void printAddresses(ClientSession session, Predicate<String> isSelected)
             throws CommandFailure, IOException {
         for (JsonObject route : survey(session.engine()).routes()) {
             String service = route.text("Service");
             String problem = route.text("Problem");
-            if (!isWanted.test(service)) {
+            if (!isSelected.test(service)) {
                 continue;
             }
             if (route.text("Name").isEmpty()) {

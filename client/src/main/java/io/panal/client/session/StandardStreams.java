@@ -42,9 +42,9 @@ public final class StandardStreams {
             Process process = new ProcessBuilder("stty", "size")
                     .redirectInput(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-            int blank = answer.indexOf(' ');
-            int width = blank < 0 ? 0 : Integer.parseInt(answer.substring(blank + 1));
+            String response = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+            int blank = response.indexOf(' ');
+            int width = blank < 0 ? 0 : Integer.parseInt(response.substring(blank + 1));
             return width > 0 ? width : DEFAULT_WIDTH;
         } catch (IOException | NumberFormatException _) {
             return DEFAULT_WIDTH;

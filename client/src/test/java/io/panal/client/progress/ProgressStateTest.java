@@ -47,14 +47,14 @@ class ProgressStateTest {
             {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
             """)
     void aServiceIsDoneWhenAllThatIsWantedRunsOrIsFinished(
-            String mode, String tasks, long running, long wanted, boolean isDone, boolean isLost) throws IOException {
+            String mode, String tasks, long running, long desired, boolean isDone, boolean isLost) throws IOException {
         JsonObject service =
                 tree("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
 
         ProgressState standing = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
 
         assertThat(standing.running()).isEqualTo(running);
-        assertThat(standing.wanted()).isEqualTo(wanted);
+        assertThat(standing.desired()).isEqualTo(desired);
         assertThat(standing.isDone()).isEqualTo(isDone);
         assertThat(!standing.failure().isEmpty()).isEqualTo(isLost);
     }

@@ -153,8 +153,8 @@ final class EnvironmentFile {
         };
         return switch (Variables.replaced(value, source)) {
             case Variables.Outcome.Text(String replaced) -> replaced;
-            case Variables.Outcome.Wrong(String why) -> {
-                problem(why);
+            case Variables.Outcome.Wrong(String reason) -> {
+                problem(reason);
                 yield "";
             }
         };

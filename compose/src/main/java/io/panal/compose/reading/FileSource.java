@@ -19,7 +19,7 @@ public interface FileSource {
 
         record TooLong(long bytes) implements Found {}
 
-        /// @param why the reason for the user, such as `is a directory` or `permission denied`
-        record Unreadable(String why) implements Found {}
+        /// @param reason the reason for the user, such as `is a directory` or `permission denied`
+        record Unreadable(String reason) implements Found {}
     }
 }

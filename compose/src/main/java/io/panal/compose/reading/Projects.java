@@ -39,10 +39,10 @@ public final class Projects {
     /// @param largest roughly the most characters that all steps together may write out
     public static ReadResult read(Request request, FileSource files, long largest) {
         Projects projects = new Projects(request, files, largest);
-        Optional<ReadResult> answer = projects.read();
+        Optional<ReadResult> response = projects.read();
         return projects.findings.hasProblems()
                 ? new ReadResult.Refused(projects.findings.problems())
-                : answer.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
+                : response.orElseThrow(() -> new IllegalStateException("neither project nor problem: " + request));
     }
 
     private Optional<ReadResult> read() {

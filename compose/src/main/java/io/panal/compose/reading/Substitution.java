@@ -79,8 +79,8 @@ final class Substitution {
                 }
                 yield new Scalar(scalar.place(), text, scalar.form());
             }
-            case Variables.Outcome.Wrong(String why) -> {
-                findings.problem(scalar.place(), trail, why);
+            case Variables.Outcome.Wrong(String reason) -> {
+                findings.problem(scalar.place(), trail, reason);
                 yield scalar;
             }
         };

@@ -58,8 +58,8 @@ final class Texts {
                         "`%s` has %,d MB; the limit is %d MB"
                                 .formatted(
                                         path, bytes / BYTES_IN_MEGABYTE, FileSource.LONGEST_BYTES / BYTES_IN_MEGABYTE));
-            case FileSource.Found.Unreadable(String why) ->
-                problem(asker, trail, "could not read `%s`: %s".formatted(path, why));
+            case FileSource.Found.Unreadable(String reason) ->
+                problem(asker, trail, "could not read `%s`: %s".formatted(path, reason));
         };
     }
 

@@ -29,15 +29,15 @@ final class Variables {
     sealed interface Outcome {
         record Text(String text) implements Outcome {}
 
-        record Wrong(String why) implements Outcome {}
+        record Wrong(String reason) implements Outcome {}
     }
 
     /// Stops the replacement at the first error, at any depth.
     private static final class Failure extends Exception {
         private static final long serialVersionUID = 1;
 
-        Failure(String why) {
-            super(why, null, false, false);
+        Failure(String reason) {
+            super(reason, null, false, false);
         }
     }
 
@@ -111,8 +111,9 @@ final class Variables {
             case '+' -> value.isPresent() ? replaced(other, depth + 1) : "";
             case '?' -> {
                 if (value.isEmpty()) {
-                    String why = replaced(other, depth + 1);
-                    throw new Failure("needs the variable `%s`%s".formatted(name, why.isEmpty() ? "" : ": " + why));
+                    String reason = replaced(other, depth + 1);
+                    throw new Failure(
+                            "needs the variable `%s`%s".formatted(name, reason.isEmpty() ? "" : ": " + reason));
                 }
                 yield value.get();
             }

@@ -69,7 +69,7 @@ final class BindMounts {
     }
 
     /// Why files cannot be copied, and what to do if the service cannot be pinned either.
-    private record Obstacle(String why, String advice) {}
+    private record Obstacle(String reason, String advice) {}
 
     /// Copies the files if that is possible.
     private Optional<Obstacle> obstacle(ProjectPart mount) {
@@ -84,11 +84,11 @@ final class BindMounts {
                     writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
         }
         Files found = project.client().files(source(mount), Contents.CONFIG_BYTES);
-        Optional<String> why = switch (found) {
+        Optional<String> reason = switch (found) {
             case Files.Unfit(String unfit) -> Optional.of(unfit);
             case Files.Whole(PackedFiles files) -> copy(mount, files);
         };
-        return why.map(text -> new Obstacle(text, "mount less, or put the files into the image or a named volume"));
+        return reason.map(text -> new Obstacle(text, "mount less, or put the files into the image or a named volume"));
     }
 
     /// @return why not
@@ -121,18 +121,19 @@ final class BindMounts {
     }
 
     private void pin(ProjectPart mount, Obstacle obstacle) {
-        String stays = "%s cannot be copied to the nodes, because %s".formatted(typed(mount), obstacle.why());
+        String stays = "%s cannot be copied to the nodes, because %s".formatted(typed(mount), obstacle.reason());
         String otherwise = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
         switch (project.client().sharing(source(mount))) {
             case Sharing.NotAsked _ ->
                 mount.remark("source", stays + ": the stack can be deployed only on a node that has this path");
-            case Sharing.None(String why) -> mount.refuse("source", "%s, and %s: %s".formatted(stays, why, otherwise));
+            case Sharing.None(String reason) ->
+                mount.refuse("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
             case Sharing.With with -> {
                 String node = with.node().hostname();
                 conflict(with)
-                        .ifPresent(why -> mount.refuse(
+                        .ifPresent(reason -> mount.refuse(
                                 "source",
-                                "%s, and only node %s has it, but %s: %s".formatted(stays, node, why, otherwise)));
+                                "%s, and only node %s has it, but %s: %s".formatted(stays, node, reason, otherwise)));
                 String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
                 mount.remark("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
                 boolean hasData = writer(mount).isPresent();

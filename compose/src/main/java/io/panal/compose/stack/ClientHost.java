@@ -17,16 +17,16 @@ public interface ClientHost {
     sealed interface Files {
         record Whole(PackedFiles files) implements Files {}
 
-        /// @param why the reason for the user, such as `it is larger than 1000KiB`
-        record Unfit(String why) implements Files {}
+        /// @param reason the reason for the user, such as `it is larger than 1000KiB`
+        record Unfit(String reason) implements Files {}
     }
 
     sealed interface Sharing {
         /// @param others the other nodes of the swarm
         record With(Node node, List<Node> others) implements Sharing {}
 
-        /// @param why the reason for the user
-        record None(String why) implements Sharing {}
+        /// @param reason the reason for the user
+        record None(String reason) implements Sharing {}
 
         /// The command works without a swarm.
         record NotAsked() implements Sharing {}

@@ -26,7 +26,7 @@ final class Contents {
     static List<ConfigSpec> configs(Project project) {
         var contents = new Contents(project);
         ProjectObjects configs = project.configs();
-        return configs.wanted().stream()
+        return configs.desired().stream()
                 .map(name -> {
                     ProjectPart part = configs.part(name);
                     String data = contents.data(part, CONFIG_BYTES);
@@ -38,7 +38,7 @@ final class Contents {
     static List<SecretSpec> secrets(Project project) {
         var contents = new Contents(project);
         ProjectObjects secrets = project.secrets();
-        return secrets.wanted().stream()
+        return secrets.desired().stream()
                 .map(name -> {
                     ProjectPart part = secrets.part(name);
                     String data = contents.data(part, SECRET_BYTES);
@@ -96,13 +96,14 @@ final class Contents {
         return switch (project.files().read(path, tooManyBytes)) {
             case Found.Content content -> Optional.of(content.bytes());
             case Found.Missing _ -> without(part, "file %s does not exist".formatted(path));
-            case Found.Unreadable unreadable -> without(part, "cannot read %s: %s".formatted(path, unreadable.why()));
+            case Found.Unreadable unreadable ->
+                without(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
             case Found.TooLong tooLong -> without(part, tooLong(tooLong.bytes(), tooManyBytes));
         };
     }
 
-    private static Optional<byte[]> without(ProjectPart part, String why) {
-        part.refuse("file", why);
+    private static Optional<byte[]> without(ProjectPart part, String reason) {
+        part.refuse("file", reason);
         return Optional.empty();
     }
 

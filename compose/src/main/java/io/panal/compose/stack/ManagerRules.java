@@ -32,7 +32,7 @@ final class ManagerRules {
         ServiceRules.refusal(complete(spec))
                 .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
                 .or(() -> conflict(spec, mounted))
-                .ifPresent(why -> project.root().part(kind).refuse(name, why));
+                .ifPresent(reason -> project.root().part(kind).refuse(name, reason));
     }
 
     private static Optional<String> conflict(ServiceSpec spec, Map<String, List<VolumeUse>> mounted) {

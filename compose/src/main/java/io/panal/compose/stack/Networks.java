@@ -21,7 +21,7 @@ final class Networks {
 
     static List<NetworkSpec> plan(Project project) {
         ProjectObjects networks = project.networks();
-        return networks.wanted().stream()
+        return networks.desired().stream()
                 .map(name -> spec(networks.fullName(name), networks.part(name), networks))
                 .toList();
     }
@@ -41,7 +41,7 @@ final class Networks {
 
     private static Map<String, String> options(ProjectPart part, String key, OptionKeys keys) {
         Map<String, String> options = part.pairs(key);
-        keys.refusal(options).ifPresent(why -> part.refuse(key, why));
+        keys.refusal(options).ifPresent(reason -> part.refuse(key, reason));
         keys.warnings(options).forEach(warning -> part.remark(key, warning.replaceFirst("\\.$", "")));
         return options;
     }

@@ -59,7 +59,7 @@ final class ProjectObjects {
     }
 
     /// The keys of the definitions that the stack creates.
-    List<String> wanted() {
+    List<String> desired() {
         return used.stream().filter(name -> !isOutside(part(name))).toList();
     }
 

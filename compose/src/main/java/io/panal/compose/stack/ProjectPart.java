@@ -37,13 +37,13 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
     }
 
     /// Reports an error of the whole mapping.
-    void refuse(String why) {
-        findings.refuse(new Problem(mapping.place(), path, why));
+    void refuse(String reason) {
+        findings.refuse(new Problem(mapping.place(), path, reason));
     }
 
     /// Reports an error of a key.
-    void refuse(String key, String why) {
-        findings.refuse(new Problem(place(key), below(key), why));
+    void refuse(String key, String reason) {
+        findings.refuse(new Problem(place(key), below(key), reason));
     }
 
     /// Reports a warning about a key.

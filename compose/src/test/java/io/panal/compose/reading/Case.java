@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 /// The sections `read`, `remarks` and `refused` contain the expected result. All other sections are files below
 /// `/project`. A case without these sections uses the file of the same name in the folder `cases`.
 record Case(
-        String name, List<String> arguments, SequencedMap<String, String> files, SequencedMap<String, String> wanted) {
+        String name,
+        List<String> arguments,
+        SequencedMap<String, String> files,
+        SequencedMap<String, String> expected) {
     private static final Path SHARED = Path.of("src", "test", "resources", "cases");
     private static final List<String> RESULTS = List.of("remarks", "read", "refused");
 
@@ -35,18 +38,18 @@ record Case(
 
     private static Case of(Path path) {
         SequencedMap<String, String> files = new LinkedHashMap<>();
-        SequencedMap<String, String> wanted = new LinkedHashMap<>();
+        SequencedMap<String, String> expected = new LinkedHashMap<>();
         try {
             String[] parts = java.nio.file.Files.readString(path).split("(?m)^== ", -1);
             for (String part : List.of(parts).subList(1, parts.length)) {
                 String section = part.substring(0, part.indexOf('\n'));
-                (RESULTS.contains(section) ? wanted : files).put(section, part.substring(part.indexOf('\n') + 1));
+                (RESULTS.contains(section) ? expected : files).put(section, part.substring(part.indexOf('\n') + 1));
             }
             List<String> arguments = parts[0].lines()
                     .filter(line -> line.startsWith("$ "))
                     .flatMap(line -> Stream.of(line.substring(2).split(" ", -1)))
                     .toList();
-            return new Case(path.getFileName().toString().replace(".txt", ""), arguments, files, wanted);
+            return new Case(path.getFileName().toString().replace(".txt", ""), arguments, files, expected);
         } catch (IOException exception) {
             throw new UncheckedIOException(exception);
         }

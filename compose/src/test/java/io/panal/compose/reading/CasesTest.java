@@ -14,20 +14,20 @@ class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
     void aFileIsReadAsWrittenDown(Case each) {
-        assertThat(each.outcome()).isEqualTo(each.wanted());
+        assertThat(each.outcome()).isEqualTo(each.expected());
     }
 
     /// A saved result gives the same project when it is read again.
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
     void whatIsReadCanBeReadAgain(Case each) {
-        String read = each.wanted().get("read");
+        String read = each.expected().get("read");
         if (read != null) {
             Case again = new Case(
                     each.name(),
                     List.of("-p", "none", "--profile", "*"),
                     new LinkedHashMap<>(Map.of("again.yml", read)),
-                    each.wanted());
+                    each.expected());
             assertThat(again.outcome().get("read")).isEqualTo(read);
         }
     }

@@ -68,10 +68,10 @@ class LimitsTest {
         String environment = "A0=0123456789\n"
                 + lines(30, i -> "A%d=%s\n".formatted(i + 1, "$A%d".formatted(i).repeat(9)));
 
-        ReadResult answer = read(
+        ReadResult response = read(
                 Map.of("/compose.yml", "services: {a: {image: nginx, env_file: many.env}}", "/many.env", environment));
 
-        assertThat(answer)
+        assertThat(response)
                 .isInstanceOfSatisfying(
                         ReadResult.Refused.class,
                         refused -> assertThat(refused.problems())
@@ -103,14 +103,14 @@ class LimitsTest {
 
     @Test
     void filesThatIncludeOthersWithoutEndAreRefused() {
-        ReadResult answer = Projects.read(
+        ReadResult response = Projects.read(
                 request(),
                 (path, _) -> path.endsWith(".env")
                         ? new FileSource.Found.Missing()
                         : new FileSource.Found.Content(
                                 "include: [a%s]".formatted(path.substring(1)).getBytes(StandardCharsets.UTF_8)));
 
-        assertThat(answer)
+        assertThat(response)
                 .isInstanceOfSatisfying(
                         ReadResult.Refused.class,
                         refused -> assertThat(refused.problems())
@@ -128,13 +128,13 @@ class LimitsTest {
 
     @Test
     void aHugeFileIsNotEvenRead() {
-        ReadResult answer = Projects.read(
+        ReadResult response = Projects.read(
                 request(),
                 (path, _) -> path.equals("/compose.yml")
                         ? new FileSource.Found.TooLong(50_000_000)
                         : new FileSource.Found.Missing());
 
-        assertThat(answer)
+        assertThat(response)
                 .isInstanceOfSatisfying(
                         ReadResult.Refused.class,
                         refused -> assertThat(refused.problems())

@@ -59,8 +59,8 @@ class VariablesTest {
         ${É}                | `${É}` is not a variable; write `$$` for a dollar sign
         ${SET               | no `}` closes `${SET`
         """)
-    void whatIsNoVariableIsRefused(String text, String why) {
-        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Wrong(why));
+    void whatIsNoVariableIsRefused(String text, String reason) {
+        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Wrong(reason));
     }
 
     private static Variables.Outcome outcome(String text) {

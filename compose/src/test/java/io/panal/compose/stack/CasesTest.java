@@ -40,7 +40,7 @@ class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void isPlannedAsWanted(String name) throws IOException {
-        JsonNode wanted =
+        JsonNode expected =
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
 
         Planning planning = new Folder(CASES, Map.of(), Map.of("HOME", "/root"))
@@ -48,19 +48,19 @@ class CasesTest {
 
         switch (planning) {
             case Planning.Refused refused ->
-                assertThat(places(refused.problems())).isEqualTo(texts(wanted.path("problems")));
+                assertThat(places(refused.problems())).isEqualTo(texts(expected.path("problems")));
             case Planning.Planned planned -> {
-                assertThat(places(planned.remarks())).isEqualTo(texts(wanted.path("remarks")));
-                assertSame(planned.plan(), wanted.has("plan") ? wanted.path("plan") : wanted.path("docker"));
+                assertThat(places(planned.remarks())).isEqualTo(texts(expected.path("remarks")));
+                assertSame(planned.plan(), expected.has("plan") ? expected.path("plan") : expected.path("docker"));
             }
         }
     }
 
-    private static void assertSame(StackPlan plan, JsonNode wanted) {
-        assertThat(plan.networks()).isEqualTo(read(wanted.path("networks"), NetworkSpec.class));
-        assertThat(plan.configs()).isEqualTo(read(wanted.path("configs"), ConfigSpec.class));
-        assertThat(plan.secrets()).isEqualTo(read(wanted.path("secrets"), SecretSpec.class));
-        assertThat(plan.services()).isEqualTo(read(wanted.path("services"), ServiceSpec.class));
+    private static void assertSame(StackPlan plan, JsonNode expected) {
+        assertThat(plan.networks()).isEqualTo(read(expected.path("networks"), NetworkSpec.class));
+        assertThat(plan.configs()).isEqualTo(read(expected.path("configs"), ConfigSpec.class));
+        assertThat(plan.secrets()).isEqualTo(read(expected.path("secrets"), SecretSpec.class));
+        assertThat(plan.services()).isEqualTo(read(expected.path("services"), ServiceSpec.class));
     }
 
     private static <T> List<T> read(JsonNode bodies, Class<T> type) {
@@ -82,11 +82,12 @@ class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void differsFromDockerWithAReason(String name) throws IOException {
-        JsonNode wanted =
+        JsonNode expected =
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
-        boolean isRefusedByOne = wanted.has("problems") == wanted.path("docker").isObject();
+        boolean isRefusedByOne =
+                expected.has("problems") == expected.path("docker").isObject();
 
-        assertThat(!wanted.path("why").asString("").isEmpty()).isEqualTo(wanted.has("plan") || isRefusedByOne);
-        assertThat(wanted.path("plan")).isNotEqualTo(wanted.path("docker"));
+        assertThat(!expected.path("why").asString("").isEmpty()).isEqualTo(expected.has("plan") || isRefusedByOne);
+        assertThat(expected.path("plan")).isNotEqualTo(expected.path("docker"));
     }
 }

@@ -59,12 +59,12 @@ class ValuesTest {
             logging: {driver: journald}             | "LogDriver":{"Name":"journald"}
             environment: {VERSION: 3.10, ZIP: 08001} | "Env":["VERSION=3.10","ZIP=08001"]
             """)
-    void becomes(String keys, String wanted) {
+    void becomes(String keys, String expected) {
         String overriding = keys.startsWith("image:")
                 ? json(plan("services: {a: {%s}}".formatted(keys), Map.of()))
                 : json(ofService(keys));
 
-        assertThat(overriding).contains(wanted);
+        assertThat(overriding).contains(expected);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -84,14 +84,14 @@ class ValuesTest {
             pull_policy: build, build: {ssh: [default]} | services.a.build.ssh: a stack cannot build with it
             tmpfs: ["/run:size=much"]                   | services.a.tmpfs: "size=much" has no valid value
             """)
-    void isRefused(String keys, String wanted) {
+    void isRefused(String keys, String expected) {
         assertThat(ofService(keys))
                 .isInstanceOfSatisfying(
                         Planning.Refused.class,
                         refused -> assertThat(refused.problems().stream().map(Problem::toString))
                                 .singleElement()
                                 .asString()
-                                .contains(wanted));
+                                .contains(expected));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -102,14 +102,14 @@ class ValuesTest {
             security_opt: ["label:type:spc_t"]                                    | nodes have no SELinux labels
             restart: "no", deploy: {restart_policy: {delay: 3s}}                  | `deploy.restart_policy` replaces it
             """)
-    void aKeyThatAnotherOneCancelsIsNotDroppedSilently(String keys, String wanted) {
+    void aKeyThatAnotherOneCancelsIsNotDroppedSilently(String keys, String expected) {
         assertThat(ofService(keys))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
                         planned -> assertThat(planned.remarks())
                                 .singleElement()
                                 .asString()
-                                .contains(wanted));
+                                .contains(expected));
     }
 
     @Test
@@ -182,7 +182,7 @@ class ValuesTest {
             environment: MISSING  | the variable MISSING is not set
             labels: {}            | it has no content
             """)
-    void aConfigNeedsContentThatASwarmCanKeep(String source, String why) {
+    void aConfigNeedsContentThatASwarmCanKeep(String source, String reason) {
         String yaml = "{services: {a: {image: x, configs: [c]}}, configs: {c: {%s}}}".formatted(source);
 
         assertThat(plan(yaml, Map.of("empty", "", "long", "x".repeat(1_024_000))))
@@ -192,7 +192,7 @@ class ValuesTest {
                                 .extracting(Problem::message)
                                 .singleElement()
                                 .asString()
-                                .contains(why));
+                                .contains(reason));
     }
 
     @Test
@@ -219,7 +219,7 @@ class ValuesTest {
             [fe80::1]:81:80    | is not an address that a node can have
             [::1]:81:80/udp    | UDP ports cannot be published on ::1
             """)
-    void aPortIsPublishedOnceOnEachAddress(String port, String wanted) {
+    void aPortIsPublishedOnceOnEachAddress(String port, String expected) {
         String yaml = "services: {a: {image: x, ports: [\"127.0.0.1:80:80\"]}, b: {image: x, ports: [\"%s\"]}}";
 
         assertThat(
@@ -228,7 +228,7 @@ class ValuesTest {
                                 Codec.JSON.tree(planned.plan().services()).toString();
                             case Planning.Refused refused -> refused.problems().toString();
                         })
-                .contains(wanted);
+                .contains(expected);
     }
 
     @Test

@@ -104,8 +104,8 @@ public final class CertificateFiles {
     /// Like [#lockWith], and also replaces the disk key: a copy of the former files then contains no key in use.
     public synchronized void lockWith(Optional<EncryptionKey> key, EncryptionKey nextDiskKey, Credentials credentials)
             throws IOException {
-        Optional<EncryptionKey> formerLock = unlockKey;
-        EncryptionKey formerDisk = diskKey();
+        Optional<EncryptionKey> previousLock = unlockKey;
+        EncryptionKey previousDisk = diskKey();
         unlockKey = key;
         diskKey = nextDiskKey;
         boolean done = false;
@@ -114,8 +114,8 @@ public final class CertificateFiles {
             done = true;
         } finally {
             if (!done) {
-                unlockKey = formerLock;
-                diskKey = formerDisk;
+                unlockKey = previousLock;
+                diskKey = previousDisk;
             }
         }
     }

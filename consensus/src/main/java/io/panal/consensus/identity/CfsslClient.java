@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Calls cfssl's `sign` over TLS, within limits of time and size. Does not check the certificate that it returns.
 final class CfsslClient {
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final int QUOTE_MAX = 200;
 
     private final SSLContext tls;
@@ -39,21 +39,21 @@ final class CfsslClient {
 
     X509Certificate sign(String url, Map<String, Object> request, Duration limit) throws IOException {
         HttpResponse<byte[]> response = post(url, Codec.JSON.write(request), limit);
-        JsonNode answer;
+        JsonNode body;
         try {
-            answer = Codec.JSON.parse(response.body());
+            body = Codec.JSON.parse(response.body());
         } catch (Codec.Malformed malformed) {
             throw new IOException(
                     "its answer (status %d) is not JSON; the URL usually ends with /api/v1/cfssl/sign"
                             .formatted(response.statusCode()),
                     malformed);
         }
-        if (response.statusCode() != 200 || !answer.path("success").asBoolean(false)) {
-            String why = Printable.line(answer.at("/errors/0/message").asString(""));
+        if (response.statusCode() != 200 || !body.path("success").asBoolean(false)) {
+            String reason = Printable.line(body.at("/errors/0/message").asString(""));
             throw new IOException("it refused with status %d: %s"
-                    .formatted(response.statusCode(), why.substring(0, Math.min(why.length(), QUOTE_MAX))));
+                    .formatted(response.statusCode(), reason.substring(0, Math.min(reason.length(), QUOTE_MAX))));
         }
-        return Pem.certificates(answer.at("/result/certificate").asString("")).stream()
+        return Pem.certificates(body.at("/result/certificate").asString("")).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("its answer contains no certificate"));
     }
@@ -70,7 +70,7 @@ final class CfsslClient {
                     .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                     .build();
             // The request's own timeout would not cover the answer's body.
-            return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX))
+            return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX))
                     .get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (IllegalArgumentException e) {
             throw new IOException("the URL is invalid", e);
@@ -98,7 +98,7 @@ final class CfsslClient {
                         .formatted(said);
             }
             if (said.contains("exceeds capacity")) {
-                return "its answer is larger than %d KiB".formatted(ANSWER_BYTES_MAX >> 10);
+                return "its answer is larger than %d KiB".formatted(RESPONSE_BYTES_MAX >> 10);
             }
         }
         return "the connection failed (%s); check that it uses TLS and accepts this manager's certificate"

@@ -58,9 +58,9 @@ public final class ExternalAuthority {
                 "names",
                 List.of(Map.of("O", name.clusterId(), "OU", name.role().unit())));
         X509Certificate issued =
-                signed(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, answer -> {
-                    checkNames(answer, name, hosts);
-                    checkUse(answer);
+                signed(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
+                    checkNames(response, name, hosts);
+                    checkUse(response);
                 });
         return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
     }
@@ -85,13 +85,13 @@ public final class ExternalAuthority {
         return signed(
                 Map.of("certificate_request", next.endorsementRequest(), "profile", "CA"),
                 next.certificate().getPublicKey(),
-                answer -> require(
-                        new TrustedRoots(List.of(root)).signed(List.of(trial, answer)),
+                response -> require(
+                        new TrustedRoots(List.of(root)).signed(List.of(trial, response)),
                         "is not a CA's with the next root's name"));
     }
 
     private interface Check {
-        void of(X509Certificate answer) throws CertificateException;
+        void of(X509Certificate response) throws CertificateException;
     }
 
     private X509Certificate signed(Map<String, Object> request, PublicKey key, Check check) throws IOException {
@@ -100,10 +100,10 @@ public final class ExternalAuthority {
         for (String url : urls) {
             Duration share = Duration.ofNanos(end - System.nanoTime()).dividedBy(urls.size() - failures.size());
             try {
-                X509Certificate answer = client.sign(url, request, share);
-                checkOrigin(answer, key);
-                check.of(answer);
-                return answer;
+                X509Certificate response = client.sign(url, request, share);
+                checkOrigin(response, key);
+                check.of(response);
+                return response;
             } catch (InterruptedIOException interrupted) {
                 throw interrupted;
             } catch (IOException | CertificateException failed) {
@@ -114,15 +114,15 @@ public final class ExternalAuthority {
         throw new IOException("no external CA signed the certificate: " + String.join("; ", failures));
     }
 
-    private void checkOrigin(X509Certificate answer, PublicKey key) throws CertificateException {
-        require(Arrays.equals(answer.getPublicKey().getEncoded(), key.getEncoded()), "is for another key");
+    private void checkOrigin(X509Certificate response, PublicKey key) throws CertificateException {
+        require(Arrays.equals(response.getPublicKey().getEncoded(), key.getEncoded()), "is for another key");
         try {
-            answer.verify(root.getPublicKey());
+            response.verify(root.getPublicKey());
         } catch (GeneralSecurityException e) {
             throw new CertificateException("the certificate that it returned is not signed by the expected root", e);
         }
-        Instant from = answer.getNotBefore().toInstant();
-        Instant until = answer.getNotAfter().toInstant();
+        Instant from = response.getNotBefore().toInstant();
+        Instant until = response.getNotAfter().toInstant();
         Duration life = Duration.between(from, until);
         Instant now = Instant.now();
         // After half of its time, a node would ask for the next certificate at once, again and again.
@@ -134,16 +134,16 @@ public final class ExternalAuthority {
     }
 
     /// A server may copy names from the request, which a node could use to pose as another host.
-    private static void checkNames(X509Certificate answer, NodeName name, List<String> hosts)
+    private static void checkNames(X509Certificate response, NodeName name, List<String> hosts)
             throws CertificateException {
         List<String> parts =
-                Arrays.asList(answer.getSubjectX500Principal().getName().split(",", -1));
+                Arrays.asList(response.getSubjectX500Principal().getName().split(",", -1));
         require(
                 Set.copyOf(parts)
                         .equals(Set.of(
                                 "CN=" + name.nodeId(), "OU=" + name.role().unit(), "O=" + name.clusterId())),
                 "has another subject than " + name);
-        Collection<List<?>> others = answer.getSubjectAlternativeNames();
+        Collection<List<?>> others = response.getSubjectAlternativeNames();
         require(
                 others == null
                         || others.stream()
@@ -152,10 +152,10 @@ public final class ExternalAuthority {
                 "names other hosts");
     }
 
-    private void checkUse(X509Certificate answer) throws CertificateException {
-        require(answer.getBasicConstraints() < 0, "would make the node a CA");
+    private void checkUse(X509Certificate response) throws CertificateException {
+        require(response.getBasicConstraints() < 0, "would make the node a CA");
         var trusted = new TrustedRoots(List.of(root));
-        X509Certificate[] chain = {answer};
+        X509Certificate[] chain = {response};
         try {
             trusted.checkClient(chain, "UNKNOWN");
             trusted.checkServer(chain, "UNKNOWN");

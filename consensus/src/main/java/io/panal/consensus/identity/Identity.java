@@ -116,10 +116,10 @@ public final class Identity {
     }
 
     private final class Trust extends ChainTrust {
-        private final Optional<NodeRole> wanted;
+        private final Optional<NodeRole> expected;
 
-        Trust(Optional<NodeRole> wanted) {
-            this.wanted = wanted;
+        Trust(Optional<NodeRole> expected) {
+            this.expected = expected;
         }
 
         @Override
@@ -142,7 +142,7 @@ public final class Identity {
             if (!peer.clusterId().equals(credentials.name().clusterId())) {
                 throw new CertificateException("the peer belongs to another swarm: " + peer.clusterId());
             }
-            if (wanted.isPresent() && peer.role() != wanted.get()) {
+            if (expected.isPresent() && peer.role() != expected.get()) {
                 throw new CertificateException("the peer is not a manager: " + peer.nodeId());
             }
         }

@@ -20,8 +20,8 @@ public interface ByteStream extends AutoCloseable {
 
     /// Aborts both directions.
     ///
-    /// @param why reason for the peer
-    void abort(String why);
+    /// @param reason reason for the peer
+    void abort(String reason);
 
     /// Ends this side if the peer has ended its own, and otherwise aborts the stream: a peer that still waits
     /// must not take half of something for the whole.

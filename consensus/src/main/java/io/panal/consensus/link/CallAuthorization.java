@@ -98,13 +98,13 @@ final class CallAuthorization implements ServerInterceptor {
         }
 
         private boolean isAdmitted() {
-            Optional<Status> why = refused ? Optional.empty() : refusal.get();
-            if (why.isPresent()) {
+            Optional<Status> reason = refused ? Optional.empty() : refusal.get();
+            if (reason.isPresent()) {
                 refused = true;
                 // Informs the service before the call is closed, as if the caller had disconnected, because nothing
                 // can be sent on a closed call.
                 super.onCancel();
-                call.close(why.get(), new Metadata());
+                call.close(reason.get(), new Metadata());
             }
             return !refused;
         }
@@ -165,13 +165,13 @@ final class CallAuthorization implements ServerInterceptor {
     }
 
     /// Only the leader's state is the newest: another manager may not know a new node yet.
-    private Status unknown(String why) {
+    private Status unknown(String reason) {
         return services.isLeading()
-                ? denied(why)
-                : Status.FAILED_PRECONDITION.withDescription(why + ", as far as this manager knows");
+                ? denied(reason)
+                : Status.FAILED_PRECONDITION.withDescription(reason + ", as far as this manager knows");
     }
 
-    private static Status denied(String why) {
-        return Status.PERMISSION_DENIED.withDescription(why);
+    private static Status denied(String reason) {
+        return Status.PERMISSION_DENIED.withDescription(reason);
     }
 }

@@ -29,8 +29,8 @@ public final class CertificateRequests {
     public sealed interface Joined {
         record Admitted(Credentials credentials) implements Joined {}
 
-        /// @param why reason for the user
-        record Refused(String why) implements Joined {}
+        /// @param reason reason for the user
+        record Refused(String reason) implements Joined {}
 
         /// The manager's root is not the token's, so it belongs to another swarm. It has not got the token.
         record OtherSwarm() implements Joined {}
@@ -42,7 +42,7 @@ public final class CertificateRequests {
         /// No manager answered within the limit; the caller may try again.
         ///
         /// @param isPortClosed whether the host refused the last connection
-        record Unanswered(String why, boolean isPortClosed) implements Joined {}
+        record Unanswered(String reason, boolean isPortClosed) implements Joined {}
     }
 
     /// Asks a manager, and the leader that it names, to admit this node.
@@ -59,10 +59,10 @@ public final class CertificateRequests {
     }
 
     /// Like [#join], for a node that proves with its key and its certificate, which may have expired, who it was.
-    public static Joined rejoin(String manager, Credentials former, JoinToken token, Duration limit)
+    public static Joined rejoin(String manager, Credentials previous, JoinToken token, Duration limit)
             throws InterruptedException {
-        var key = new KeyPair(former.certificate().getPublicKey(), former.key());
-        return enroll(manager, key, token, List.of("", former.chainText()), limit);
+        var key = new KeyPair(previous.certificate().getPublicKey(), previous.key());
+        return enroll(manager, key, token, List.of("", previous.chainText()), limit);
     }
 
     private static Joined enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
@@ -98,8 +98,8 @@ public final class CertificateRequests {
     }
 
     private static Optional<X509Certificate> pinnedRoot(String address, JoinToken token) throws IOException {
-        byte[] answer = called(LinkClient.channel(address, PinnedTrust.anyone()), LinkProtocol.ROOTS, new byte[0]);
-        List<X509Certificate> roots = Pem.certificates(LinkProtocol.readText(LinkProtocol.reader(answer)));
+        byte[] response = called(LinkClient.channel(address, PinnedTrust.anyone()), LinkProtocol.ROOTS, new byte[0]);
+        List<X509Certificate> roots = Pem.certificates(LinkProtocol.readText(LinkProtocol.reader(response)));
         return roots.stream().filter(token::pins).findFirst();
     }
 
@@ -114,7 +114,7 @@ public final class CertificateRequests {
     private static Joined ask(String manager, Duration limit, KeyPair key, Asking asking) throws InterruptedException {
         Deadline deadline = Deadline.after(limit);
         String address = manager;
-        String why;
+        String description;
         boolean isPortClosed;
         do {
             isPortClosed = false;
@@ -127,18 +127,18 @@ public final class CertificateRequests {
                         return new Joined.Refused(reason);
                     }
                     case IssuedCertificate.Elsewhere(String leader) -> {
-                        why = "the leader is " + leader;
+                        description = "the leader is " + leader;
                         address = leader;
                     }
-                    case IssuedCertificate.Later(String reason) -> why = reason;
+                    case IssuedCertificate.Later(String reason) -> description = reason;
                 }
             } catch (OtherRoot _) {
                 return new Joined.OtherSwarm();
             } catch (IOException e) {
                 isPortClosed = SocketFailure.of(e) == SocketFailure.REFUSED;
-                why = String.valueOf(e.getMessage());
+                description = String.valueOf(e.getMessage());
                 if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
-                    return new Joined.Refused(why);
+                    return new Joined.Refused(description);
                 }
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
                     return new Joined.OtherProgram();
@@ -147,7 +147,7 @@ public final class CertificateRequests {
             }
             Thread.sleep(RETRY);
         } while (!deadline.isOver());
-        return new Joined.Unanswered(why, isPortClosed);
+        return new Joined.Unanswered(description, isPortClosed);
     }
 
     private static byte[] called(ManagedChannel channel, String name, byte[] request) throws IOException {

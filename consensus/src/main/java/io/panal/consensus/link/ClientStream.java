@@ -55,9 +55,9 @@ final class ClientStream implements ByteStream {
     }
 
     @Override
-    public void abort(String why) {
+    public void abort(String reason) {
         ended.set(true);
-        call.cancel(why, null);
+        call.cancel(reason, null);
     }
 
     @Override
@@ -71,8 +71,8 @@ final class ClientStream implements ByteStream {
 
     static IOException failure(Status status) {
         Throwable cause = status.getCause();
-        String why = status.getDescription() == null ? status.getCode().name() : status.getDescription();
+        String reason = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         String detail = cause == null ? "" : ": " + cause.getMessage();
-        return new IOException(why + detail, status.asException());
+        return new IOException(reason + detail, status.asException());
     }
 }

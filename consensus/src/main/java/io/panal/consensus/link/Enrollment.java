@@ -34,15 +34,16 @@ public interface Enrollment {
     /// @param token the token as it was sent
     /// @param arrival the node's description; core defines its format
     /// @param remoteAddress the peer's IP address as this manager sees it
-    /// @param former the unchecked certificates of a node that wants to return as itself; else empty
-    record Applicant(PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> former) {
+    /// @param previous the unchecked certificates of a node that wants to return as itself; else empty
+    record Applicant(
+            PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> previous) {
 
         /// The name that a root has once certified for this key, whatever the dates. The request proves the key.
-        public Optional<NodeName> formerName(List<X509Certificate> roots) {
-            return former.stream()
+        public Optional<NodeName> previousName(List<X509Certificate> roots) {
+            return previous.stream()
                     .findFirst()
                     .filter(certificate ->
-                            certificate.getPublicKey().equals(key) && Credentials.isIssued(former, roots))
+                            certificate.getPublicKey().equals(key) && Credentials.isIssued(previous, roots))
                     .flatMap(NodeName::of);
         }
     }
@@ -73,8 +74,8 @@ public interface Enrollment {
             }
         }
 
-        /// @param why reason for the user
-        record Refused(String why) implements Verdict {}
+        /// @param reason reason for the user
+        record Refused(String reason) implements Verdict {}
 
         /// Another manager leads.
         ///
@@ -82,6 +83,6 @@ public interface Enrollment {
         record Elsewhere(String address) implements Verdict {}
 
         /// No decision is possible now, because there is no leader; the node asks again.
-        record Later(String why) implements Verdict {}
+        record Later(String reason) implements Verdict {}
     }
 }

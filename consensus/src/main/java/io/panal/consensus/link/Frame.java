@@ -9,7 +9,7 @@ sealed interface Frame {
     record Welcome() implements Frame {}
 
     /// Connect to this manager, or to any if the address is empty.
-    record GoTo(String address, String why) implements Frame {}
+    record GoTo(String address, String reason) implements Frame {}
 
     /// Open a stream with this number. The request is the manager's first message.
     record Open(String stream, String kind) implements Frame {}
@@ -39,10 +39,10 @@ sealed interface Frame {
                     out.write(message.content());
                 }
                 case Welcome _ -> out.writeByte(1);
-                case GoTo(String address, String why) -> {
+                case GoTo(String address, String reason) -> {
                     out.writeByte(2);
                     LinkProtocol.writeText(out, address);
-                    LinkProtocol.writeText(out, why);
+                    LinkProtocol.writeText(out, reason);
                 }
                 case Open(String stream, String kind) -> {
                     out.writeByte(3);

@@ -9,11 +9,11 @@ sealed interface IssuedCertificate {
     /// @param roots roots to trust
     record Granted(String chain, String roots) implements IssuedCertificate {}
 
-    record Refused(String why) implements IssuedCertificate {}
+    record Refused(String reason) implements IssuedCertificate {}
 
     record Elsewhere(String address) implements IssuedCertificate {}
 
-    record Later(String why) implements IssuedCertificate {}
+    record Later(String reason) implements IssuedCertificate {}
 
     default byte[] encoded() {
         return LinkProtocol.bytes(out -> {
@@ -23,17 +23,17 @@ sealed interface IssuedCertificate {
                     LinkProtocol.writeText(out, chain);
                     LinkProtocol.writeText(out, roots);
                 }
-                case Refused(String why) -> {
+                case Refused(String reason) -> {
                     out.writeByte(1);
-                    LinkProtocol.writeText(out, why);
+                    LinkProtocol.writeText(out, reason);
                 }
                 case Elsewhere(String address) -> {
                     out.writeByte(2);
                     LinkProtocol.writeText(out, address);
                 }
-                case Later(String why) -> {
+                case Later(String reason) -> {
                     out.writeByte(3);
-                    LinkProtocol.writeText(out, why);
+                    LinkProtocol.writeText(out, reason);
                 }
             }
         });

@@ -99,10 +99,10 @@ final class LinkCalls {
         String token = LinkProtocol.readText(in);
         String text = LinkProtocol.readText(in);
         String arrival = LinkProtocol.readText(in);
-        List<X509Certificate> former = in.available() > 0 ? Pem.certificates(LinkProtocol.readText(in)) : List.of();
+        List<X509Certificate> previous = in.available() > 0 ? Pem.certificates(LinkProtocol.readText(in)) : List.of();
         return read(text)
                 .map(key -> issue(
-                        enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address, former)),
+                        enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address, previous)),
                         key,
                         text))
                 .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"));
@@ -162,9 +162,9 @@ final class LinkCalls {
             case Enrollment.Verdict.Delegated _ -> throw new IllegalStateException("the external CA was not asked");
             case Enrollment.Verdict.Signed signed ->
                 new IssuedCertificate.Granted(Pem.text(signed.chain()), Pem.text(signed.trusted()));
-            case Enrollment.Verdict.Refused(String why) -> new IssuedCertificate.Refused(why);
+            case Enrollment.Verdict.Refused(String reason) -> new IssuedCertificate.Refused(reason);
             case Enrollment.Verdict.Elsewhere(String address) -> new IssuedCertificate.Elsewhere(address);
-            case Enrollment.Verdict.Later(String why) -> new IssuedCertificate.Later(why);
+            case Enrollment.Verdict.Later(String reason) -> new IssuedCertificate.Later(reason);
         };
     }
 
@@ -173,8 +173,8 @@ final class LinkCalls {
         Duration left = deadline == null
                 ? FORWARD_LIMIT
                 : Duration.ofMillis(Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS)));
-        Optional<byte[]> answer = services.forwarded(peer, request, left);
-        return answer.map(LinkProtocol::data).orElse(new byte[0]);
+        Optional<byte[]> response = services.forwarded(peer, request, left);
+        return response.map(LinkProtocol::data).orElse(new byte[0]);
     }
 
     /// Only the leader sends the data keys, after the other members have confirmed its leadership: a disconnected
@@ -210,7 +210,7 @@ final class LinkCalls {
         return switch (outcome) {
             case ChangeResult.Done _ -> new IssuedCertificate.Granted("", "");
             case ChangeResult.NotLeader _ -> elsewhere(member);
-            case ChangeResult.Failed(String why) -> new IssuedCertificate.Later(why);
+            case ChangeResult.Failed(String reason) -> new IssuedCertificate.Later(reason);
         };
     }
 

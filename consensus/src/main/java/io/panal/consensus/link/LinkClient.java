@@ -112,11 +112,11 @@ final class LinkClient {
     }
 
     /// A response with the name in the server's certificate, because the address does not prove the identity.
-    static final class Answer {
+    static final class Response {
         private final Optional<NodeName> by;
         private final byte[] content;
 
-        Answer(Optional<NodeName> by, byte[] content) {
+        Response(Optional<NodeName> by, byte[] content) {
             this.by = by;
             this.content = content;
         }
@@ -134,12 +134,12 @@ final class LinkClient {
         return ask(channel, name, request, limit).content();
     }
 
-    static Answer ask(Channel channel, String name, byte[] request, Duration limit) throws IOException {
+    static Response ask(Channel channel, String name, byte[] request, Duration limit) throws IOException {
         var options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
         ClientCall<byte[], byte[]> call = channel.newCall(method(name, MethodDescriptor.MethodType.UNARY), options);
         try {
             byte[] content = ClientCalls.blockingUnaryCall(call, request);
-            return new Answer(NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), content);
+            return new Response(NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), content);
         } catch (StatusRuntimeException e) {
             throw ClientStream.failure(e.getStatus());
         }
@@ -160,7 +160,7 @@ final class LinkClient {
     }
 
     /// Reads the response to a forwarded request; empty if that manager does not lead.
-    static Optional<byte[]> forwarded(byte[] answer) {
-        return answer.length == 0 ? Optional.empty() : Optional.of(LinkProtocol.content(answer));
+    static Optional<byte[]> forwarded(byte[] response) {
+        return response.length == 0 ? Optional.empty() : Optional.of(LinkProtocol.content(response));
     }
 }

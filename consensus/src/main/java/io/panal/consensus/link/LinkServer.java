@@ -108,14 +108,14 @@ public final class LinkServer implements PortServices, AutoCloseable {
     /// [CallAuthorization] checks who may make each call.
     private ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
-                .addMethod(unary(LinkProtocol.ROOTS), answer((_, _) -> calls.roots()))
+                .addMethod(unary(LinkProtocol.ROOTS), handler((_, _) -> calls.roots()))
                 .addMethod(unary(LinkProtocol.ENROLL), ServerCalls.asyncUnaryCall(this::enroll))
-                .addMethod(unary(LinkProtocol.RELAY), answer((_, request) -> calls.relayed(request)))
-                .addMethod(unary(LinkProtocol.RENEW), answer(named(calls::renew)))
-                .addMethod(unary(LinkProtocol.FORWARD), answer(named(calls::forward)))
-                .addMethod(unary(LinkProtocol.INTRODUCE), answer(named(calls::introduce)))
-                .addMethod(unary(LinkProtocol.JOIN), answer(named(calls::join)))
-                .addMethod(unary(LinkProtocol.ANNOUNCE), answer(named(calls::announce)))
+                .addMethod(unary(LinkProtocol.RELAY), handler((_, request) -> calls.relayed(request)))
+                .addMethod(unary(LinkProtocol.RENEW), handler(named(calls::renew)))
+                .addMethod(unary(LinkProtocol.FORWARD), handler(named(calls::forward)))
+                .addMethod(unary(LinkProtocol.INTRODUCE), handler(named(calls::introduce)))
+                .addMethod(unary(LinkProtocol.JOIN), handler(named(calls::join)))
+                .addMethod(unary(LinkProtocol.ANNOUNCE), handler(named(calls::announce)))
                 .addMethod(stream(LinkProtocol.SESSION), ServerCalls.asyncBidiStreamingCall(out -> {
                     Caller caller = CallAuthorization.CALLER.get();
                     return started(out, stream -> sessions.run(name(caller), caller.remoteAddress(), stream));
@@ -148,16 +148,16 @@ public final class LinkServer implements PortServices, AutoCloseable {
 
     /// Answers a call; an IOException means that the request was wrong.
     private interface Work {
-        byte[] answer(Caller caller, byte[] request) throws IOException, InterruptedException;
+        byte[] respond(Caller caller, byte[] request) throws IOException, InterruptedException;
     }
 
     /// Answers a call of an authenticated node.
     private interface NamedWork {
-        byte[] answer(NodeName peer, byte[] request) throws IOException, InterruptedException;
+        byte[] respond(NodeName peer, byte[] request) throws IOException, InterruptedException;
     }
 
     private static Work named(NamedWork work) {
-        return (caller, request) -> work.answer(name(caller), request);
+        return (caller, request) -> work.respond(name(caller), request);
     }
 
     private static NodeName name(Caller caller) {
@@ -166,21 +166,21 @@ public final class LinkServer implements PortServices, AutoCloseable {
                         () -> new IllegalStateException("a caller without a certificate passed the authorization"));
     }
 
-    private static ServerCallHandler<byte[], byte[]> answer(Work work) {
+    private static ServerCallHandler<byte[], byte[]> handler(Work work) {
         return ServerCalls.asyncUnaryCall((request, out) -> {
             Caller caller = CallAuthorization.CALLER.get();
-            respond(out, () -> Optional.of(work.answer(caller, request)));
+            respond(out, () -> Optional.of(work.respond(caller, request)));
         });
     }
 
     /// Returns the response; empty if another thread sends it later.
-    private interface Answer {
+    private interface Responder {
         Optional<byte[]> given() throws IOException, InterruptedException;
     }
 
-    private static void respond(StreamObserver<byte[]> out, Answer answer) {
+    private static void respond(StreamObserver<byte[]> out, Responder response) {
         try {
-            answer.given().ifPresent(given -> {
+            response.given().ifPresent(given -> {
                 out.onNext(given);
                 out.onCompleted();
             });

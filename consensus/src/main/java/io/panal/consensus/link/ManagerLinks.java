@@ -70,7 +70,7 @@ public final class ManagerLinks implements AutoCloseable {
         }
         var forward = new Forward(leader, Context.ROOT.withCancellation());
         forwards.add(forward);
-        Context former = forward.context().attach();
+        Context previous = forward.context().attach();
         try {
             return LinkClient.forwarded(call(leader, LinkProtocol.FORWARD, request, limit));
         } catch (IOException e) {
@@ -79,7 +79,7 @@ public final class ManagerLinks implements AutoCloseable {
             }
             throw e;
         } finally {
-            forward.context().detach(former);
+            forward.context().detach(previous);
             forwards.remove(forward);
             forward.context().close();
         }
@@ -141,7 +141,7 @@ public final class ManagerLinks implements AutoCloseable {
     private IssuedCertificate.Granted ask(String manager, String name, Request request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
-        String why;
+        String description;
         do {
             try {
                 switch (IssuedCertificate.decode(call(address, name, request.made(), CALL_LIMIT))) {
@@ -150,11 +150,11 @@ public final class ManagerLinks implements AutoCloseable {
                     }
                     case IssuedCertificate.Refused(String reason) -> throw new Refusal(reason);
                     case IssuedCertificate.Elsewhere(String leader) -> {
-                        why = "the leader is " + leader;
+                        description = "the leader is " + leader;
                         address = leader;
                     }
                     case IssuedCertificate.Later(String reason) -> {
-                        why = reason;
+                        description = reason;
                         address = manager;
                     }
                 }
@@ -164,20 +164,20 @@ public final class ManagerLinks implements AutoCloseable {
                 if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
                     throw e;
                 }
-                why = String.valueOf(e.getMessage());
+                description = String.valueOf(e.getMessage());
                 address = manager;
             }
             Thread.sleep(RETRY);
         } while (!end.isOver());
-        throw new IOException(why);
+        throw new IOException(description);
     }
 
     /// A manager's final refusal; repeating the request is useless.
     private static final class Refusal extends IOException {
         private static final long serialVersionUID = 1L;
 
-        Refusal(String why) {
-            super(why);
+        Refusal(String reason) {
+            super(reason);
         }
     }
 
@@ -259,12 +259,12 @@ public final class ManagerLinks implements AutoCloseable {
             out.writeLong(localGeneration);
             LinkProtocol.writeBytes(out, proof);
         });
-        LinkClient.Answer answer = answered(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
+        LinkClient.Response response = answered(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
         if (consensus.isClosed()) {
             // The node may have another log by now, of which the answer says nothing.
             throw new IOException("the log is closed");
         }
-        DataInputStream in = LinkProtocol.reader(answer.content());
+        DataInputStream in = LinkProtocol.reader(response.content());
         long said = in.readLong();
         Map<String, String> addresses = addresses(in);
         Optional<MemberSet> membership = LinkProtocol.readMembership(in);
@@ -277,7 +277,7 @@ public final class ManagerLinks implements AutoCloseable {
         }
         // Another node may answer at a member's address.
         boolean isMember =
-                answer.by().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.holds(nodeId);
+                response.by().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.holds(nodeId);
         if (said == localGeneration && isMember) {
             addresses.forEach(consensus::hearAddress);
             membership.ifPresent(heard -> consensus.hear(nodeId, heard));
@@ -300,7 +300,8 @@ public final class ManagerLinks implements AutoCloseable {
 
     // After a failure the channel is dropped, because it would wait longer and longer before it reconnects; the next
     // call opens a new one.
-    private LinkClient.Answer answered(String address, String name, byte[] request, Duration limit) throws IOException {
+    private LinkClient.Response answered(String address, String name, byte[] request, Duration limit)
+            throws IOException {
         ManagedChannel channel = channel(address);
         try {
             return LinkClient.ask(channel, name, request, limit);

@@ -16,7 +16,7 @@ public interface ManagerServices {
     void sessionMessage(NodeSession session, byte[] message);
 
     /// Handles the end of an accepted session; called once, after its last message.
-    void sessionClosed(NodeSession session, String why);
+    void sessionClosed(NodeSession session, String reason);
 
     /// Answers another manager's request to the leader.
     ///
@@ -45,7 +45,7 @@ public interface ManagerServices {
         /// @param address its `host:port`
         record Elsewhere(String address) implements Reception {}
 
-        /// @param why reason for the node, which tries another manager or waits
-        record Refused(String why) implements Reception {}
+        /// @param reason reason for the node, which tries another manager or waits
+        record Refused(String reason) implements Reception {}
     }
 }

@@ -68,8 +68,8 @@ final class MessageMemory extends ServerStreamTracer.Factory {
             if (node.isEmpty()) {
                 return;
             }
-            long all = Optional.ofNullable(
-                            held.merge(node.get(), change, (former, more) -> former + more == 0 ? null : former + more))
+            long all = Optional.ofNullable(held.merge(
+                            node.get(), change, (previous, more) -> previous + more == 0 ? null : previous + more))
                     .orElse(0L);
             long most = sum.addAndGet(change) > sumMax
                     ? Math.min(BYTES_PER_NODE, sumMax / Math.max(1, held.size()))

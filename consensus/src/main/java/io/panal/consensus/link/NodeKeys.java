@@ -36,7 +36,7 @@ public final class NodeKeys {
         isExposed.set(true);
     }
 
-    public NodeFacts.Keys facts(Assignments.Trust wanted, boolean canIssue) {
+    public NodeFacts.Keys facts(Assignments.Trust desired, boolean canIssue) {
         Credentials credentials = identity.credentials();
         Node.TlsInfo present = TlsFacts.of(credentials);
         return new NodeFacts.Keys(
@@ -46,8 +46,8 @@ public final class NodeKeys {
                         credentials.renewAt(chance),
                         credentials.certificate().getNotAfter().toInstant()),
                 isExposed.get()
-                        || !(wanted.issuer().isEmpty() || wanted.issuer().equals(present.certIssuerPublicKey())),
-                !wanted.roots().isEmpty() && !wanted.roots().equals(present.trustRoot()),
+                        || !(desired.issuer().isEmpty() || desired.issuer().equals(present.certIssuerPublicKey())),
+                !desired.roots().isEmpty() && !desired.roots().equals(present.trustRoot()),
                 !files.isLockedWith(Optional.empty()),
                 canIssue);
     }
@@ -57,8 +57,8 @@ public final class NodeKeys {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
             case Joined.Admitted(Credentials given) when given.name().role() == role -> use(given);
             case Joined.Admitted _ -> throw new IOException("the leader has another role for it");
-            case Joined.Refused(String why) -> throw new IOException(why);
-            case Joined.Unanswered(String why, boolean _) -> throw new IOException(why);
+            case Joined.Refused(String reason) -> throw new IOException(reason);
+            case Joined.Unanswered(String reason, boolean _) -> throw new IOException(reason);
             case Joined.OtherSwarm _, Joined.OtherProgram _ -> throw new IOException(manager + " is no manager");
         }
     }

@@ -102,10 +102,10 @@ public final class NodeLink implements AutoCloseable {
     }
 
     /// Ends the session and connects again.
-    public void reconnect(String why) {
+    public void reconnect(String reason) {
         ClientStream current = session;
         if (current != null) {
-            current.abort(why);
+            current.abort(reason);
         }
     }
 
@@ -178,7 +178,7 @@ public final class NodeLink implements AutoCloseable {
         boolean connected = false;
         boolean isLost = false;
         Stopwatch since = Stopwatch.started();
-        String why = "the manager ended the session";
+        String reason = "the manager ended the session";
         Optional<String> elsewhere = Optional.empty();
         try {
             Optional<byte[]> received = stream.receive();
@@ -191,22 +191,22 @@ public final class NodeLink implements AutoCloseable {
                         services.connected(address);
                     }
                     case Frame.Message message -> services.message(message.content());
-                    case Frame.Open open -> threads.execute(() -> answer(channel, open));
+                    case Frame.Open open -> threads.execute(() -> respond(channel, open));
                     case Frame.Cancel(String number) -> threads.execute(() -> cancel(number));
                     case Frame.GoTo goTo -> {
-                        why = goTo.why();
+                        reason = goTo.reason();
                         elsewhere = goTo.address().isEmpty() ? Optional.empty() : Optional.of(goTo.address());
                     }
                 }
                 received = stream.receive();
             }
         } catch (IOException e) {
-            why = String.valueOf(e.getMessage());
+            reason = String.valueOf(e.getMessage());
             isLost = Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE;
         } catch (InterruptedException _) {
-            why = "this node closes its link";
+            reason = "this node closes its link";
         } catch (RuntimeException notUnderstood) {
-            why = "cannot read a message of the manager: " + notUnderstood;
+            reason = "cannot read a message of the manager: " + notUnderstood;
         }
         session = null;
         unresponsive.remove(address);
@@ -215,15 +215,15 @@ public final class NodeLink implements AutoCloseable {
         }
         served = connected ? address : "";
         if (connected) {
-            services.disconnected(why);
-        } else if (elsewhere.isEmpty() && !why.equals(refused)) {
-            LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + why);
-            refused = why;
+            services.disconnected(reason);
+        } else if (elsewhere.isEmpty() && !reason.equals(refused)) {
+            LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + reason);
+            refused = reason;
         }
         return new Outcome(connected ? since.elapsed() : Duration.ZERO, elsewhere);
     }
 
-    private void answer(ManagedChannel channel, Frame.Open open) {
+    private void respond(ManagedChannel channel, Frame.Open open) {
         try (ClientStream stream = LinkClient.stream(channel, LinkProtocol.STREAM)) {
             streams.put(open.stream(), stream);
             stream.send(LinkProtocol.bytes(out -> LinkProtocol.writeText(out, open.stream())));

@@ -11,7 +11,7 @@ public interface NodeServices {
     void message(byte[] message);
 
     /// The session has ended; the link connects to the next manager by itself.
-    void disconnected(String why);
+    void disconnected(String reason);
 
     /// Handles a stream that a manager opened; runs on its own thread and may block.
     ///

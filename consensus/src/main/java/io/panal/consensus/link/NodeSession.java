@@ -25,5 +25,5 @@ public interface NodeSession {
     ByteStream open(String kind, byte[] request) throws IOException, InterruptedException;
 
     /// Ends the session; the node connects again.
-    void close(String why);
+    void close(String reason);
 }

@@ -171,8 +171,8 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     @Override
-    public void abort(String why) {
-        fail(Status.ABORTED.withDescription(why));
+    public void abort(String reason) {
+        fail(Status.ABORTED.withDescription(reason));
         onGivingUp.run();
     }
 
@@ -241,11 +241,11 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         }
     }
 
-    private void broke(String why) {
+    private void broke(String reason) {
         lock.lock();
         try {
             if (broken == null) {
-                broken = why;
+                broken = reason;
             }
             received.removeIf(message -> message.length > LAST_BYTES_MAX);
             changed.signalAll();

@@ -70,7 +70,7 @@ final class Sessions {
     private void serve(NodeName peer, String remoteAddress, ServerStream stream, ReentrantLock turn) {
         var session = new Session(peer, remoteAddress, stream);
         open.add(session);
-        String why = "the node ended it";
+        String reason = "the node ended it";
         boolean accepted = false;
         try {
             accepted = received(session);
@@ -88,15 +88,15 @@ final class Sessions {
                 }
             }
         } catch (IOException e) {
-            why = String.valueOf(e.getMessage());
+            reason = String.valueOf(e.getMessage());
         } catch (InterruptedException _) {
-            why = "this manager stops";
+            reason = "this manager stops";
             Thread.currentThread().interrupt();
         } finally {
             session.end();
             open.remove(session);
             if (accepted) {
-                services.sessionClosed(session, why);
+                services.sessionClosed(session, reason);
             }
         }
     }
@@ -115,8 +115,8 @@ final class Sessions {
                 session.sendFrame(new Frame.GoTo(address, "another manager leads"));
                 yield false;
             }
-            case ManagerServices.Reception.Refused(String why) -> {
-                session.sendFrame(new Frame.GoTo("", why));
+            case ManagerServices.Reception.Refused(String reason) -> {
+                session.sendFrame(new Frame.GoTo("", reason));
                 yield false;
             }
         };
@@ -140,9 +140,9 @@ final class Sessions {
         }
     }
 
-    void close(String why) {
+    void close(String reason) {
         closed = true;
-        open.forEach(session -> session.close(why));
+        open.forEach(session -> session.close(reason));
     }
 
     private final class Session implements NodeSession {
@@ -224,8 +224,8 @@ final class Sessions {
         }
 
         @Override
-        public void close(String why) {
-            sendFrame(new Frame.GoTo("", why));
+        public void close(String reason) {
+            sendFrame(new Frame.GoTo("", reason));
             end();
         }
 

@@ -14,6 +14,6 @@ public sealed interface ChangeResult {
 
     /// The change has not happened, or not yet; repeating it is safe.
     ///
-    /// @param why reason for the log and the user
-    record Failed(String why) implements ChangeResult {}
+    /// @param reason reason for the log and the user
+    record Failed(String reason) implements ChangeResult {}
 }

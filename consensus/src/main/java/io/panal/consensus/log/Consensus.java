@@ -324,9 +324,9 @@ public final class Consensus implements AutoCloseable {
 
     /// Like [#submit], but waits for the result.
     public Submission submit(long term, byte[] entry) throws InterruptedException {
-        var answer = new CompletableFuture<Submission>();
-        submit(term, entry, answer::complete);
-        return Submissions.await(answer, Duration.ofMinutes(1));
+        var response = new CompletableFuture<Submission>();
+        submit(term, entry, response::complete);
+        return Submissions.await(response, Duration.ofMinutes(1));
     }
 
     /// Checks that this member leads and that its state contains everything acknowledged before the call.
@@ -541,8 +541,8 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Applies new rules for snapshots.
-    public void retain(Retention wanted) {
-        retention = wanted;
+    public void retain(Retention desired) {
+        retention = desired;
     }
 
     private Retention retention() {

@@ -29,9 +29,9 @@ public interface ConsensusListener {
 
     /// The disk is full, and this member has stopped before anything could be damaged. Close it, and call
     /// [Consensus#restart] when there is space.
-    void halted(String why);
+    void halted(String reason);
 
     /// This member cannot continue (failed disk, diverged state): end the process, so that the
     /// supervisor restarts it.
-    void failed(String why);
+    void failed(String reason);
 }

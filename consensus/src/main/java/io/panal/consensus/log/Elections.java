@@ -107,7 +107,7 @@ final class Elections implements AutoCloseable {
                 Thread.ofVirtual().name("probe").start(() -> loop.tell(new Candidacy.LeaderProbed(node, probe(node))));
             case Candidacy.Forget(Id<Node> leader) ->
                 division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
-            case Candidacy.AnswerPreVotes _ ->
+            case Candidacy.RespondToPreVotes _ ->
                 preVotes.getAndSet(new CountDownLatch(1)).countDown();
             case Candidacy.StartElection _ -> division.get().ifPresent(RatisInternals::startElection);
         }
@@ -149,20 +149,20 @@ final class Elections implements AutoCloseable {
     }
 
     /// Tries to connect to a node's port: its kernel answers even if the process is busy.
-    private Candidacy.Answer probe(Id<Node> node) {
+    private Candidacy.Response probe(Id<Node> node) {
         Optional<String> place = address.apply(node.value());
         if (place.isEmpty()) {
-            return Candidacy.Answer.SILENT;
+            return Candidacy.Response.SILENT;
         }
         try (Socket probe = new Socket()) {
             probe.connect(MemberNames.socketAddress(place.get()), PROBE_MILLIS);
-            return Candidacy.Answer.LISTENS;
+            return Candidacy.Response.LISTENS;
         } catch (ConnectException refused) {
             LOG.log(INFO, () -> "leader refuses connections node=%s reason=%s".formatted(node, refused.getMessage()));
-            return Candidacy.Answer.REFUSES;
+            return Candidacy.Response.REFUSES;
         } catch (IOException silent) {
             LOG.log(INFO, () -> "leader silent node=%s reason=%s".formatted(node, silent.getMessage()));
-            return Candidacy.Answer.SILENT;
+            return Candidacy.Response.SILENT;
         }
     }
 

@@ -85,12 +85,12 @@ record Generation(long number) {
         if (Files.exists(directory(settings)) || !Files.exists(settings.log())) {
             return;
         }
-        List<Path> former;
+        List<Path> previous;
         try (Stream<Path> all = Files.list(settings.log())) {
-            former = all.filter(Files::isDirectory).toList();
+            previous = all.filter(Files::isDirectory).toList();
         }
-        if (former.size() == 1) {
-            Files.move(former.getFirst(), directory(settings), StandardCopyOption.ATOMIC_MOVE);
+        if (previous.size() == 1) {
+            Files.move(previous.getFirst(), directory(settings), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

@@ -286,13 +286,13 @@ final class HostedState extends BaseStateMachine {
                     ? known
                     : keys.keys()
                             .open(entry.getStateMachineLogEntry().getLogData().toByteArray(), ENTRY);
-            Message answer;
+            Message response;
             synchronized (applying) {
-                answer = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
+                response = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
                 updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             }
             askForSnapshot(entry.getIndex());
-            return CompletableFuture.completedFuture(answer);
+            return CompletableFuture.completedFuture(response);
         } catch (IOException | RuntimeException | Error e) {
             // Ratis would treat a failed future as applied; only an exception here stops the member.
             events.broken("entry " + entry.getIndex() + " cannot be applied: " + e);

@@ -28,7 +28,7 @@ final class KeyProposals {
     /// The newest key of each node that is being added.
     private final Queue<Integer> joining = new ConcurrentLinkedQueue<>();
 
-    private volatile long wanted;
+    private volatile long desired;
     private volatile long knownAt = -1;
 
     KeyProposals(KeyRing ring, Submissions submitting) {
@@ -38,7 +38,7 @@ final class KeyProposals {
 
     /// @param purpose 0 requests nothing
     void want(long purpose) {
-        wanted = purpose;
+        desired = purpose;
     }
 
     /// Members with the log up to this index have received the newest key.
@@ -73,7 +73,7 @@ final class KeyProposals {
         boolean isKnown =
                 isKnownToAll(division) && joining.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newest()));
         var present = new KeyRotation.Keys(keys.newest(), keys.used(), keys.settled(), keys.purpose(), isKnown);
-        KeyRotation.next(present, wanted).ifPresent(step -> {
+        KeyRotation.next(present, desired).ifPresent(step -> {
             switch (step) {
                 case KeyRotation.Step.Know(int id, long purpose) ->
                     propose(new KeyStep.Know(id, EncryptionKey.fresh(), purpose));

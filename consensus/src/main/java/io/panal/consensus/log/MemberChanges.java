@@ -86,7 +86,7 @@ final class MemberChanges {
         while (true) {
             switch (change.on(event, Instant.EPOCH.plus(since.elapsed())).getFirst()) {
                 case MembershipChange.Look _ -> event = seen();
-                case MembershipChange.Replace(var present, var wanted) -> event = replaced(present, wanted, joining);
+                case MembershipChange.Replace(var present, var desired) -> event = replaced(present, desired, joining);
                 case MembershipChange.Pause(Duration pause) -> {
                     Thread.sleep(pause);
                     event = new MembershipChange.Paused();
@@ -112,7 +112,7 @@ final class MemberChanges {
                         Optional.ofNullable(info.getLeaderId()).map(id -> new Id<>(Member.nodeOf(id.toString()))));
     }
 
-    private MembershipChange.Event replaced(List<MemberId> present, List<MemberId> wanted, Optional<Joiner> joining)
+    private MembershipChange.Event replaced(List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining)
             throws InterruptedException {
         var known = new ArrayList<>(configuration().getCurrentPeers(RaftPeerRole.FOLLOWER));
         List<RaftPeer> replaced = named(present, known);
@@ -120,7 +120,7 @@ final class MemberChanges {
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(replaced)
-                .setServersInNewConf(named(wanted, known))
+                .setServersInNewConf(named(desired, known))
                 .build();
         var request = new SetConfigurationRequest(client, self, group, CallId.getAndIncrement(), arguments);
         DivisionInfo info = division().getInfo();
@@ -153,7 +153,7 @@ final class MemberChanges {
         return switch (change) {
             case ChangeResult.Done _ -> new MembershipChange.Done();
             case ChangeResult.NotLeader(Optional<String> leader) -> new MembershipChange.NotLeader(leader.map(Id::new));
-            case ChangeResult.Failed(String why) -> new MembershipChange.Failed(why);
+            case ChangeResult.Failed(String reason) -> new MembershipChange.Failed(reason);
         };
     }
 
@@ -162,7 +162,7 @@ final class MemberChanges {
             case MembershipChange.Done _ -> new ChangeResult.Done();
             case MembershipChange.NotLeader(Optional<Id<Node>> leader) ->
                 new ChangeResult.NotLeader(leader.map(Id::value));
-            case MembershipChange.Failed(String why) -> new ChangeResult.Failed(why);
+            case MembershipChange.Failed(String reason) -> new ChangeResult.Failed(reason);
             case MembershipChange.KeyMissing _ ->
                 new ChangeResult.Failed("the node must receive the newest data key first");
             case MembershipChange.Seen _, MembershipChange.Paused _ ->

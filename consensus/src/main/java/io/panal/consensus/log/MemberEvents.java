@@ -26,5 +26,5 @@ interface MemberEvents {
     /// A file that a follower needs is damaged; the state in memory is still right.
     void damaged(String what);
 
-    void broken(String why);
+    void broken(String reason);
 }

@@ -112,12 +112,12 @@ final class MemberNames extends NameResolverProvider {
         public void refresh() {
             Listener2 told = listener;
             if (told != null) {
-                StatusOr<List<EquivalentAddressGroup>> answer = address(memberId)
+                StatusOr<List<EquivalentAddressGroup>> response = address(memberId)
                         .map(found -> StatusOr.fromValue(List.of(new EquivalentAddressGroup(socketAddress(found)))))
                         .orElseGet(() -> StatusOr.fromStatus(
                                 Status.UNAVAILABLE.withDescription("no address is known for " + memberId)));
                 told.onResult(ResolutionResult.newBuilder()
-                        .setAddressesOrError(answer)
+                        .setAddressesOrError(response)
                         .build());
             }
         }

@@ -177,9 +177,9 @@ final class MemberWatch implements MemberEvents {
     }
 
     @Override
-    public void broken(String why) {
+    public void broken(String reason) {
         if (stop()) {
-            listener.failed(why);
+            listener.failed(reason);
         }
     }
 
@@ -243,9 +243,9 @@ final class MemberWatch implements MemberEvents {
         });
     }
 
-    private void halt(String why) {
+    private void halt(String reason) {
         if (stop()) {
-            listener.halted(why);
+            listener.halted(reason);
         }
         consensus.close();
         try {

@@ -106,8 +106,8 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         }
     }
 
-    private static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, String why) {
-        call.close(Status.PERMISSION_DENIED.withDescription(why), new Metadata());
+    private static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, String reason) {
+        call.close(Status.PERMISSION_DENIED.withDescription(reason), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 

@@ -16,8 +16,8 @@ public sealed interface Submission {
     record TooLarge(int bytes) implements Submission {}
 
     /// The entry is not in the log: too many are waiting.
-    record Busy(String why) implements Submission {}
+    record Busy(String reason) implements Submission {}
 
     /// The entry may be in the log: the leadership was lost, or the time limit passed, before the answer.
-    record Unknown(String why) implements Submission {}
+    record Unknown(String reason) implements Submission {}
 }

@@ -61,20 +61,20 @@ final class Submissions {
                     : new Submission.Committed(reply.getLogIndex());
         }
         Throwable failure = problem != null || reply == null ? problem : reply.getException();
-        String why = failure == null ? "closed" : failure.toString();
+        String reason = failure == null ? "closed" : failure.toString();
         if (proposal.mayBeInTheLog()) {
-            return new Submission.Unknown(why);
+            return new Submission.Unknown(reason);
         }
-        return isBusy(failure) ? new Submission.Busy(why) : new Submission.NotLeader(leader.get());
+        return isBusy(failure) ? new Submission.Busy(reason) : new Submission.NotLeader(leader.get());
     }
 
     private static boolean isBusy(@Nullable Throwable failure) {
         return failure instanceof ResourceUnavailableException || (failure != null && isBusy(failure.getCause()));
     }
 
-    static Submission await(CompletableFuture<Submission> answer, Duration limit) throws InterruptedException {
+    static Submission await(CompletableFuture<Submission> response, Duration limit) throws InterruptedException {
         try {
-            return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
             return new Submission.Unknown("no answer within " + limit.toSeconds() + " s");
         } catch (ExecutionException e) {

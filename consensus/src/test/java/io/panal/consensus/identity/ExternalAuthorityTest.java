@@ -49,7 +49,7 @@ class ExternalAuthorityTest {
         tls.init(new KeyManager[] {identity.keys()}, null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
@@ -58,7 +58,7 @@ class ExternalAuthorityTest {
         server.stop(0);
     }
 
-    private void answer(HttpExchange call) throws IOException {
+    private void respond(HttpExchange call) throws IOException {
         String lie = call.getRequestURI().getPath().substring(1);
         call.getRequestBody().readAllBytes();
         call.sendResponseHeaders(200, 0);

@@ -213,7 +213,7 @@ class LinkTest {
         }
 
         @Override
-        public void sessionClosed(NodeSession session, String why) {
+        public void sessionClosed(NodeSession session, String reason) {
             sessions.remove(session);
             heard.add("closed " + session.peer().nodeId());
         }
@@ -275,12 +275,12 @@ class LinkTest {
         public void unknownManagerCalled() {}
 
         @Override
-        public void halted(String why) {
-            failed(why);
+        public void halted(String reason) {
+            failed(reason);
         }
 
         @Override
-        public void failed(String why) {}
+        public void failed(String reason) {}
     }
 
     private static final class Agent implements NodeServices {
@@ -297,7 +297,7 @@ class LinkTest {
         }
 
         @Override
-        public void disconnected(String why) {
+        public void disconnected(String reason) {
             heard.add("disconnected");
         }
 
@@ -356,7 +356,7 @@ class LinkTest {
     private Identity worker() throws InterruptedException {
         return switch (CertificateRequests.join(first.address(), SigningRequest.newKey(), workerToken, "", LIMIT)) {
             case CertificateRequests.Joined.Admitted(Credentials credentials) -> new Identity(credentials);
-            case CertificateRequests.Joined.Refused(String why) -> throw new AssertionError(why);
+            case CertificateRequests.Joined.Refused(String reason) -> throw new AssertionError(reason);
             case CertificateRequests.Joined other -> throw new AssertionError(other);
         };
     }
@@ -364,11 +364,11 @@ class LinkTest {
     /// Repeats requests that were not processed, as a caller must.
     private static Optional<byte[]> forwarded(ManagerLinks calls, String leader) throws Exception {
         Instant deadline = Instant.now().plus(LIMIT);
-        Optional<byte[]> answer = Optional.empty();
-        while (answer.isEmpty() && Instant.now().isBefore(deadline)) {
-            answer = calls.forward(leader, bytes("q"), Duration.ofSeconds(9));
+        Optional<byte[]> response = Optional.empty();
+        while (response.isEmpty() && Instant.now().isBefore(deadline)) {
+            response = calls.forward(leader, bytes("q"), Duration.ofSeconds(9));
         }
-        return answer;
+        return response;
     }
 
     private Agent connect(Identity identity, List<String> addresses) {
@@ -722,15 +722,15 @@ class LinkTest {
         assertThat(forwarded(calls, first.address())).isPresent();
         first.consensus.close();
         Instant deadline = Instant.now().plus(LIMIT);
-        Optional<byte[]> answer = Optional.empty();
-        while (answer.isEmpty() && Instant.now().isBefore(deadline)) {
+        Optional<byte[]> response = Optional.empty();
+        while (response.isEmpty() && Instant.now().isBefore(deadline)) {
             Optional<String> leader = second.consensus.leaderAddress();
             if (leader.isPresent()) {
-                answer = calls.forward(leader.get(), bytes("q"), LIMIT);
+                response = calls.forward(leader.get(), bytes("q"), LIMIT);
             }
             Thread.sleep(5);
         }
-        assertThat(answer).isPresent();
+        assertThat(response).isPresent();
         assertThat(second.consensus.isLeader() || third.consensus.isLeader()).isTrue();
     }
 

@@ -178,13 +178,13 @@ final class Cluster implements AutoCloseable {
         }
 
         @Override
-        public void halted(String why) {
-            events.add("halted " + why);
+        public void halted(String reason) {
+            events.add("halted " + reason);
         }
 
         @Override
-        public void failed(String why) {
-            events.add("failed " + why);
+        public void failed(String reason) {
+            events.add("failed " + reason);
         }
     }
 

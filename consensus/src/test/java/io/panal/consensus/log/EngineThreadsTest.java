@@ -29,11 +29,11 @@ class EngineThreadsTest {
     void aThreadOfTheLogBeforeAForcedNewSwarmDoesNotStopTheNewOne() throws Exception {
         try (var cluster = new Cluster(directory)) {
             MemberUnderTest one = cluster.bootstrap("a");
-            RaftServer.Division former = one.consensus.division().orElseThrow();
+            RaftServer.Division previous = one.consensus.division().orElseThrow();
             one.consensus.removeOthers();
             one.restart();
 
-            loseThread(former);
+            loseThread(previous);
             assertThat(one.consensus.threads().failure()).isEmpty();
 
             loseThread(one.consensus.division().orElseThrow());

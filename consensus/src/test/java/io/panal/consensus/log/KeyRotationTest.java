@@ -96,7 +96,7 @@ class KeyRotationTest {
             pieces.add(piece(member));
             assertThat(holds(member, pieces.getLast())).isTrue();
         }
-        DataKeys former = DataKeys.decode(keys(a).encoded());
+        DataKeys previous = DataKeys.decode(keys(a).encoded());
 
         all.forEach(member -> member.consensus.sealFor(PURPOSE));
 
@@ -108,7 +108,7 @@ class KeyRotationTest {
             byte[] content =
                     Files.readAllBytes(files(member, "snapshot\\.\\d+_\\d+").getFirst());
             assertThatThrownBy(
-                            () -> new SealedInput(former, new ByteArrayInputStream(content), () -> {}).readAllBytes())
+                            () -> new SealedInput(previous, new ByteArrayInputStream(content), () -> {}).readAllBytes())
                     .hasMessageContaining("data key 2, which this node does not hold");
         }
         cluster.write("later");
@@ -169,13 +169,13 @@ class KeyRotationTest {
     void aJoiningManagerReceivesNewKeysFirst() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         cluster.write("first");
-        JoiningInformation former = a.consensus.introduction();
+        JoiningInformation previous = a.consensus.introduction();
         a.consensus.sealFor(PURPOSE);
         Cluster.await(
                 "the purge",
                 () -> keys(a).settled() == 2 && files(a, "log_0-.*").isEmpty());
         MemberUnderTest late = cluster.node("b", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), former, late.hosted(), late.securePort());
+        late.consensus = Consensus.join(late.settings(), previous, late.hosted(), late.securePort());
 
         assertThat(a.consensus.addMember(late.consensus.self(), late.consensus.newestKey()))
                 .isInstanceOf(ChangeResult.Failed.class);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class PortGuardTest {
     private static final int CROWD = 2 * PortClients.STRANGERS_MAX;
-    private static final int ANSWER_MILLIS = 20_000;
+    private static final int RESPONSE_MILLIS = 20_000;
 
     @TempDir
     private Path directory;
@@ -56,7 +56,7 @@ class PortGuardTest {
         var socket = new Socket();
         sockets.add(socket);
         socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from), 0));
-        socket.setSoTimeout(ANSWER_MILLIS);
+        socket.setSoTimeout(RESPONSE_MILLIS);
         socket.connect(new InetSocketAddress("127.0.0.1", first.port));
         return socket;
     }

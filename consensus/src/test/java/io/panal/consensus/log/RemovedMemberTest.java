@@ -173,17 +173,17 @@ class RemovedMemberTest {
     void itsOpenStreamEndsAtTheNextMessage() throws Exception {
         var calls = new Calls(removed, b);
         try {
-            var answers = new Answers<AppendEntriesReplyProto>();
-            StreamObserver<AppendEntriesRequestProto> stream = calls.log().appendEntries(answers);
+            var responses = new Responses<AppendEntriesReplyProto>();
+            StreamObserver<AppendEntriesRequestProto> stream = calls.log().appendEntries(responses);
             stream.onNext(calls.entries(0));
-            assertThat(answers.next()).isInstanceOf(AppendEntriesReplyProto.class);
+            assertThat(responses.next()).isInstanceOf(AppendEntriesReplyProto.class);
 
             assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
             Cluster.await("the news", () -> b.consensus.members().size() == 3);
             long term = term(b);
             stream.onNext(calls.entries(FAR_TERM));
 
-            assertThat(answers.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(responses.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(term(b)).isEqualTo(term);
         } finally {
             calls.channel.shutdownNow();
@@ -208,7 +208,7 @@ class RemovedMemberTest {
     }
 
     /// Collects a stream's messages and its end.
-    private static final class Answers<T> implements StreamObserver<T> {
+    private static final class Responses<T> implements StreamObserver<T> {
         private final BlockingQueue<Object> all = new ArrayBlockingQueue<>(100);
 
         @Override
@@ -287,17 +287,17 @@ class RemovedMemberTest {
             refused(() -> asking.readIndex(
                     ReadIndexRequestProto.newBuilder().setServerRequest(head).build()));
 
-            var entries = new Answers<AppendEntriesReplyProto>();
+            var entries = new Responses<AppendEntriesReplyProto>();
             log().appendEntries(entries).onNext(entries(FAR_TERM));
             assertThat(entries.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            var snapshot = new Answers<InstallSnapshotReplyProto>();
+            var snapshot = new Responses<InstallSnapshotReplyProto>();
             log().installSnapshot(snapshot)
                     .onNext(InstallSnapshotRequestProto.newBuilder()
                             .setServerRequest(head)
                             .setLeaderTerm(FAR_TERM)
                             .build());
             assertThat(snapshot.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            var clients = new Answers<RaftClientReplyProto>();
+            var clients = new Responses<RaftClientReplyProto>();
             RaftClientProtocolServiceGrpc.newStub(channel)
                     .ordered(clients)
                     .onNext(RaftClientRequestProto.newBuilder()

@@ -64,9 +64,9 @@ class RetentionTest {
 
         one.consensus.retain(new Retention(20, 2, 0));
         for (int round = 0; round < 5; round++) {
-            List<String> former = snapshots(one);
+            List<String> previous = snapshots(one);
             write(20, 10);
-            Cluster.await("another snapshot", () -> !former.containsAll(snapshots(one)));
+            Cluster.await("another snapshot", () -> !previous.containsAll(snapshots(one)));
         }
         Cluster.await("three snapshots", () -> snapshots(one).size() == 3);
 
@@ -141,15 +141,15 @@ class RetentionTest {
     @Test
     void anUnfinishedSnapshotLeavesNoFileAndLosesNoEntry() throws Exception {
         MemberUnderTest one = cluster.bootstrap("a");
-        Cluster.Entries former = one.state;
+        Cluster.Entries previous = one.state;
         beginSnapshot(one);
         assertThat(files(one, ".*draft")).hasSize(1);
 
         one.restartAfterClose();
-        former.writing.release();
+        previous.writing.release();
 
         assertThat(files(one, ".*draft|snapshot.*")).isEmpty();
-        Cluster.await("the state", () -> one.state.all().equals(former.all()));
+        Cluster.await("the state", () -> one.state.all().equals(previous.all()));
     }
 
     private void beginSnapshot(MemberUnderTest member) throws InterruptedException {

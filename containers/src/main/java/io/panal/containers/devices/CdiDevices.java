@@ -66,11 +66,11 @@ public final class CdiDevices {
     /// @throws IOException if a device is not available; the message names it and the reason
     public void give(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
         Known known = read();
-        Set<String> wanted = new LinkedHashSet<>();
+        Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest wish : wishes) {
-            wanted.addAll(wish.driver().equals(BY_NAME) ? named(wish) : gpus(wish, known));
+            requested.addAll(wish.driver().equals(BY_NAME) ? named(wish) : gpus(wish, known));
         }
-        List<String> missing = wanted.stream()
+        List<String> missing = requested.stream()
                 .filter(name -> !known.devices().containsKey(name))
                 .toList();
         if (!missing.isEmpty()) {
@@ -83,7 +83,7 @@ public final class CdiDevices {
                                     known.wrong().stream().map("; "::concat).collect(Collectors.joining())));
         }
         Set<Path> used = new HashSet<>();
-        for (String name : wanted) {
+        for (String name : requested) {
             Described device = known.devices().get(name);
             if (device != null) {
                 if (used.add(device.file().path())) {

@@ -60,9 +60,9 @@ record ContainerEdits(JsonNode tree) {
         return new ContainerEdits(tree);
     }
 
-    private static void refuse(boolean wrong, String why) throws IOException {
+    private static void refuse(boolean wrong, String reason) throws IOException {
         if (wrong) {
-            throw new IOException(why);
+            throw new IOException(reason);
         }
     }
 
@@ -147,11 +147,11 @@ record ContainerEdits(JsonNode tree) {
         list.add(one);
     }
 
-    private static void addDevice(ObjectNode specification, JsonNode wanted) throws IOException {
+    private static void addDevice(ObjectNode specification, JsonNode requested) throws IOException {
         ObjectNode device = JsonNodeFactory.instance.objectNode();
-        device.put("path", text(wanted, "path"));
-        number(wanted, device);
-        String mode = text(wanted, "fileMode");
+        device.put("path", text(requested, "path"));
+        number(requested, device);
+        String mode = text(requested, "fileMode");
         if (!mode.isEmpty()) {
             // YAML 1.2 reads 0660 as a text, but it is an octal number.
             device.put("fileMode", mode.startsWith("0") ? Integer.parseInt(mode, 8) : Integer.parseInt(mode));
@@ -159,14 +159,14 @@ record ContainerEdits(JsonNode tree) {
         // If the container's user is not root, the device belongs to that user.
         for (String owner : List.of("uid", "gid")) {
             JsonNode id = specification.path("process").path("user").path(owner);
-            if (wanted.has(owner) || id.asLong(0) > 0) {
-                device.set(owner, wanted.has(owner) ? wanted.path(owner) : id);
+            if (requested.has(owner) || id.asLong(0) > 0) {
+                device.set(owner, requested.has(owner) ? requested.path(owner) : id);
             }
         }
         ObjectNode linux = specification.withObjectProperty("linux");
-        replace(linux.withArrayProperty("devices"), each -> text(each, "path").equals(text(wanted, "path")), device);
+        replace(linux.withArrayProperty("devices"), each -> text(each, "path").equals(text(requested, "path")), device);
         if (text(device, "type").matches("[bc]")) {
-            String access = text(wanted, "permissions");
+            String access = text(requested, "permissions");
             linux.withObjectProperty("resources")
                     .withArrayProperty("devices")
                     .addObject()
@@ -179,15 +179,15 @@ record ContainerEdits(JsonNode tree) {
     }
 
     /// Type and numbers of the device: from the file, otherwise from the host's device node.
-    private static void number(JsonNode wanted, ObjectNode device) throws IOException {
-        String type = text(wanted, "type");
-        if (type.equals("p") || (!type.isEmpty() && wanted.path("major").asLong(0) != 0)) {
+    private static void number(JsonNode requested, ObjectNode device) throws IOException {
+        String type = text(requested, "type");
+        if (type.equals("p") || (!type.isEmpty() && requested.path("major").asLong(0) != 0)) {
             device.put("type", type);
-            device.put("major", wanted.path("major").asLong(0));
-            device.put("minor", wanted.path("minor").asLong(0));
+            device.put("major", requested.path("major").asLong(0));
+            device.put("minor", requested.path("minor").asLong(0));
             return;
         }
-        String host = text(wanted, wanted.has("hostPath") ? "hostPath" : "path");
+        String host = text(requested, requested.has("hostPath") ? "hostPath" : "path");
         Path path = Path.of(host);
         Optional<DeviceNode> node = Files.exists(path) ? DeviceNode.at(path) : Optional.empty();
         if (node.isEmpty()) {
@@ -201,13 +201,13 @@ record ContainerEdits(JsonNode tree) {
 
     /// A mount must follow those above it.
     private void mount(ArrayNode mounts) {
-        for (JsonNode wanted : tree.path("mounts")) {
+        for (JsonNode requested : tree.path("mounts")) {
             ObjectNode mount = JsonNodeFactory.instance.objectNode();
-            mount.put("destination", text(wanted, "containerPath"));
-            mount.put("source", text(wanted, "hostPath"));
-            mount.put("type", text(wanted, "type").isEmpty() ? "bind" : text(wanted, "type"));
+            mount.put("destination", text(requested, "containerPath"));
+            mount.put("source", text(requested, "hostPath"));
+            mount.put("type", text(requested, "type").isEmpty() ? "bind" : text(requested, "type"));
             ArrayNode options = mount.putArray("options");
-            wanted.path("options").forEach(options::add);
+            requested.path("options").forEach(options::add);
             boolean isBound =
                     options.valueStream().anyMatch(option -> option.asString("").matches("r?bind"));
             if (text(mount, "type").equals("bind") && !isBound) {

@@ -49,18 +49,18 @@ public final class ArchiveSave {
     /// An image to write.
     ///
     /// @param tags tags to store with it
-    public record Wanted(StoredImage image, List<Reference> tags) {
-        public Wanted {
+    public record TaggedImage(StoredImage image, List<Reference> tags) {
+        public TaggedImage {
             tags = List.copyOf(tags);
         }
     }
 
     /// Writes all images; shared layers only once.
-    public static void save(ImageStore store, List<Wanted> images, OutputStream out) throws IOException {
+    public static void save(ImageStore store, List<TaggedImage> images, OutputStream out) throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
         save.folder("blobs");
         save.folder("blobs/sha256");
-        for (Wanted image : images) {
+        for (TaggedImage image : images) {
             save.image(image);
         }
         save.finish();
@@ -69,13 +69,14 @@ public final class ArchiveSave {
     /// As [#save], for an image without an index whose manifest and layers must stay as they are stored.
     ///
     /// @param annotations the annotations of the reference to its manifest
-    public static void saveFormed(ImageStore store, Wanted wanted, Map<String, String> annotations, OutputStream out)
+    public static void saveFormed(
+            ImageStore store, TaggedImage tagged, Map<String, String> annotations, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
         save.folder("blobs");
         save.folder("blobs/sha256");
-        save.storedBlobs(wanted.image());
-        save.name(wanted, store.manifest(wanted.image()), store.layers(wanted.image()));
+        save.storedBlobs(tagged.image());
+        save.name(tagged, store.manifest(tagged.image()), store.layers(tagged.image()));
         for (JsonNode descriptor : save.manifests) {
             annotations.forEach((name, value) ->
                     ((ObjectNode) descriptor).withObjectProperty("annotations").put(name, value));
@@ -128,8 +129,8 @@ public final class ArchiveSave {
         return "blobs/" + digest.replace(':', '/');
     }
 
-    private void image(Wanted wanted) throws IOException {
-        StoredImage image = wanted.image();
+    private void image(TaggedImage tagged) throws IOException {
+        StoredImage image = tagged.image();
         byte[] configuration = store.source(image);
         List<ImageLayer> layers = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
@@ -139,15 +140,15 @@ public final class ArchiveSave {
         byte[] manifest = manifest(image.configuration().id(), configuration.length, layers);
         String digest = Digest.of(manifest).toString();
         blob(digest, manifest, Instant.EPOCH);
-        name(wanted, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
+        name(tagged, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
     }
 
     /// Adds the image to the archive's lists.
-    private void name(Wanted wanted, ImageManifest manifest, List<ImageLayer> layers) {
-        if (wanted.tags().isEmpty()) {
+    private void name(TaggedImage tagged, ImageManifest manifest, List<ImageLayer> layers) {
+        if (tagged.tags().isEmpty()) {
             describe(manifests.addObject(), manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
         }
-        for (Reference tag : wanted.tags()) {
+        for (Reference tag : tagged.tags()) {
             ObjectNode one = manifests.addObject();
             describe(one, manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
             String name = tag.tag().orElse("latest");
@@ -157,18 +158,18 @@ public final class ArchiveSave {
             String top = layers.isEmpty() ? "" : layers.getLast().digest();
             repositories.withObjectProperty(tag.familiarName()).put(name, top.replaceFirst("^sha256:", ""));
         }
-        list(wanted, layers);
+        list(tagged, layers);
     }
 
     /// Adds the image to `manifest.json`, which older programs read.
-    private void list(Wanted wanted, List<ImageLayer> layers) {
+    private void list(TaggedImage tagged, List<ImageLayer> layers) {
         ObjectNode one = list.addObject();
-        one.put("Config", path(wanted.image().configuration().id()));
-        if (wanted.tags().isEmpty()) {
+        one.put("Config", path(tagged.image().configuration().id()));
+        if (tagged.tags().isEmpty()) {
             one.putNull("RepoTags");
         } else {
             ArrayNode tags = one.putArray("RepoTags");
-            wanted.tags().forEach(tag -> tags.add(tag.familiar()));
+            tagged.tags().forEach(tag -> tags.add(tag.familiar()));
         }
         ArrayNode paths = one.putArray("Layers");
         ObjectNode sources = JsonMapper.shared().createObjectNode();

@@ -39,9 +39,9 @@ public record ImageForm(LayerPacking packing, List<Annotation> annotations, bool
     /// The annotations of a place; one for the platform replaces one for all.
     public Map<String, String> annotations(Place place, Optional<Platform> platform) {
         Map<String, String> chosen = new TreeMap<>();
-        for (Optional<Platform> wanted : List.of(Optional.<Platform>empty(), platform)) {
+        for (Optional<Platform> requested : List.of(Optional.<Platform>empty(), platform)) {
             annotations.stream()
-                    .filter(each -> each.place() == place && each.platform().equals(wanted))
+                    .filter(each -> each.place() == place && each.platform().equals(requested))
                     .forEach(each -> chosen.put(each.name(), each.value()));
         }
         return chosen;

@@ -152,8 +152,8 @@ public final class LocalImages {
             if (packed.equals(store.layers(image))) {
                 return image;
             }
-            String former = image.digest().substring(image.digest().indexOf(':') + 1);
-            store.tag(image.names().getFirst(), ImageStore.UNNAMED + former);
+            String previous = image.digest().substring(image.digest().indexOf(':') + 1);
+            store.tag(image.names().getFirst(), ImageStore.UNNAMED + previous);
             byte[] configuration = store.source(image);
             return making.compose(packed, configuration, List.of(name.storeName()));
         }

@@ -22,10 +22,10 @@ public final class CommandExit {
     ///
     /// @param otherwise the code if the failure has another reason than the command
     public static int of(ContainersException failed, int otherwise) {
-        String why = failed.text();
-        if (why.contains("executable file not found") || why.contains("no such file or directory")) {
+        String reason = failed.text();
+        if (reason.contains("executable file not found") || reason.contains("no such file or directory")) {
             return NOT_FOUND;
         }
-        return why.contains("permission denied") || why.contains("is a directory") ? CANNOT_RUN : otherwise;
+        return reason.contains("permission denied") || reason.contains("is a directory") ? CANNOT_RUN : otherwise;
     }
 }

@@ -95,16 +95,16 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             case LifeEvent.Unsupervised _ -> unsupervised();
             case LifeEvent.Due _ -> due(now);
             case LifeEvent.Succeeded(LifeEffect.Action action, Instant at) -> succeeded(action, at);
-            case LifeEvent.Failed(LifeEffect.Action action, IOException why) -> failed(action, why, now);
+            case LifeEvent.Failed(LifeEffect.Action action, IOException reason) -> failed(action, reason, now);
             case LifeEvent.TaskCreated(int pid, Instant at) ->
                 effects.add(new LifeEffect.StartTask(record.begun(new Running(at, pid, false))));
             case LifeEvent.FoundRunning found -> foundRunning(found);
             case LifeEvent.FoundEnded(LifeEvent.End end) -> foundEnded(end, now);
             case LifeEvent.FoundUnstarted(Instant at) -> foundUnstarted(at, now);
         }
-        List<LifeEffect> wanted = List.copyOf(effects);
+        List<LifeEffect> desired = List.copyOf(effects);
         effects.clear();
-        return wanted;
+        return desired;
     }
 
     @Override
@@ -114,9 +114,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     private void asked(LifeEvent.Asked asked, Instant now) {
         long ticket = asked.ticket();
-        Optional<Outcome> atOnce = answerAtOnce(asked.request());
+        Optional<Outcome> atOnce = respondAtOnce(asked.request());
         if (atOnce.isPresent()) {
-            effects.add(new LifeEffect.Answer(ticket, atOnce.get()));
+            effects.add(new LifeEffect.Respond(ticket, atOnce.get()));
             return;
         }
         open.put(ticket, asked.request());
@@ -139,7 +139,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// The answer to a request that the present state refuses or already meets.
-    private Optional<Outcome> answerAtOnce(LifeRequest request) {
+    private Optional<Outcome> respondAtOnce(LifeRequest request) {
         if (isRemoved) {
             return Optional.of(afterRemoval(request, new Refused(TrackedContainers.missing(id))));
         }
@@ -182,16 +182,16 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     /// Ends the container so that it stays ended: cancels the restart of the policy, and that of an earlier request.
     private void stop(int signal, Duration grace, Instant at, Instant now) {
-        answer(
+        respond(
                 Restart.class::isInstance,
                 refused(Reason.CONFLICT, "another request stopped container %s while it restarted".formatted(id)));
         boolean wasRestarting = record.restarts().pending();
         store(record.askedToStop());
         if (wasRestarting) {
             tellStopped(at);
-            answer(ContainerLife::waitsForExit, exitCode());
+            respond(ContainerLife::waitsForExit, exitCode());
         } else if (!record.state().isRunning()) {
-            answer(Stop.class::isInstance, UNCHANGED);
+            respond(Stop.class::isInstance, UNCHANGED);
         }
         end(signal, grace, now);
     }
@@ -226,10 +226,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// Refuses the requests that wait for the end of the process.
-    private void giveUp(IOException why) {
+    private void giveUp(IOException reason) {
         killAt = Optional.empty();
         giveUpAt = Optional.empty();
-        answer(request -> !(request instanceof Wait), new Refused(why));
+        respond(request -> !(request instanceof Wait), new Refused(reason));
     }
 
     private void ended(Running running, LifeEvent.End end, Instant now) {
@@ -254,7 +254,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         killAt = Optional.empty();
         giveUpAt = Optional.empty();
         effects.add(new LifeEffect.Release());
-        store(has(Restart.class) ? record.in(next) : restartingIfWanted(record.in(next), now));
+        store(has(Restart.class) ? record.in(next) : restartingIfDesired(record.in(next), now));
     }
 
     /// @param kills see [LifeEffect.DeleteTask]
@@ -263,7 +263,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         if (!has(Restart.class)) {
             effects.add(new LifeEffect.Disconnect());
         }
-        answer(ContainerLife::waitsForExit, exitCode());
+        respond(ContainerLife::waitsForExit, exitCode());
         effects.add(new LifeEffect.DeleteTask(kills));
     }
 
@@ -274,9 +274,9 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// Plans the next restart, if the policy wants one.
-    private LifeRecord restartingIfWanted(LifeRecord ended, Instant now) {
+    private LifeRecord restartingIfDesired(LifeRecord ended, Instant now) {
         int count = ended.restarts().count();
-        if (!isSupervised || !isRestartWanted(ended)) {
+        if (!isSupervised || !isRestartDesired(ended)) {
             return ended.noRestartPending();
         }
         Duration doubled = delay.isZero() ? FIRST_DELAY : delay.multipliedBy(2);
@@ -285,7 +285,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return ended.counting(new RestartCount(count + 1, true));
     }
 
-    private boolean isRestartWanted(LifeRecord ended) {
+    private boolean isRestartDesired(LifeRecord ended) {
         return ended.state() instanceof Exited exited
                 && !exited.asked()
                 && policy.restartsAfter(exited.code(), ended.restarts().count());
@@ -294,12 +294,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// Does what the open requests and the policy want of a container without a process.
     private void proceed() {
         if (has(Restart.class)) {
-            answer(request -> !(request instanceof Wait || request instanceof Restart), DONE);
+            respond(request -> !(request instanceof Wait || request instanceof Restart), DONE);
             startAnew();
         } else if (has(Remove.class) || (isAutoRemoved() && record.state() instanceof Exited)) {
             effects.add(new LifeEffect.DeleteContainer());
         } else {
-            answer(request -> !(request instanceof Wait), DONE);
+            respond(request -> !(request instanceof Wait), DONE);
         }
     }
 
@@ -321,7 +321,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         } else if (record.state() instanceof Exited exited) {
             // The former daemon may have died between the container's end and this step.
             effects.add(new LifeEffect.Disconnect());
-            if (policy.isAlways() || isRestartWanted(record)) {
+            if (policy.isAlways() || isRestartDesired(record)) {
                 restartAt = Optional.of(now);
                 store(record.in(exited.toReturn()).counting(new RestartCount(0, true)));
             }
@@ -342,11 +342,11 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                     effects.add(
                             new LifeEffect.Tell(new ContainerEvent.Started(id, running.pid(), running.startedAt())));
                 }
-                answer(ContainerLife::waitsForStart, DONE);
+                respond(ContainerLife::waitsForStart, DONE);
             }
             case LifeEffect.Signal(int signal, boolean thaws) -> {
                 effects.add(new LifeEffect.Tell(new ContainerEvent.Signalled(id, signal, at)));
-                answer(ContainerLife::waitsForSignal, DONE);
+                respond(ContainerLife::waitsForSignal, DONE);
                 if (thaws && isPaused()) {
                     effects.add(new LifeEffect.Thaw());
                 }
@@ -355,56 +355,56 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             case LifeEffect.Thaw _ -> paused(false, new ContainerEvent.Resumed(id, at));
             case LifeEffect.DeleteTask _ -> proceed();
             case LifeEffect.DeleteContainer _ -> deleted();
-            case LifeEffect.DeleteVolumes _ -> answerAfterRemoval();
+            case LifeEffect.DeleteVolumes _ -> respondAfterRemoval();
             case LifeEffect.CreateTask _, LifeEffect.InspectTask _ ->
                 throw new IllegalStateException("this action has results of its own: " + action);
         }
     }
 
-    private void failed(LifeEffect.Action action, IOException why, Instant now) {
-        var refused = new Refused(why);
+    private void failed(LifeEffect.Action action, IOException reason, Instant now) {
+        var refused = new Refused(reason);
         switch (action) {
-            case LifeEffect.CreateTask _, LifeEffect.StartTask _ -> startFailed(why, now);
+            case LifeEffect.CreateTask _, LifeEffect.StartTask _ -> startFailed(reason, now);
             case LifeEffect.Signal _
-            when why instanceof ContainersException known && known.reason() == Reason.MISSING -> {
+            when reason instanceof ContainersException known && known.reason() == Reason.MISSING -> {
                 // The process has ended, and the report is on its way or lost.
-                answer(ContainerLife::waitsForSignal, DONE);
+                respond(ContainerLife::waitsForSignal, DONE);
                 effects.add(new LifeEffect.InspectTask());
             }
-            case LifeEffect.Signal(int _, boolean thaws) when !thaws -> answer(ContainerLife::waitsForSignal, refused);
-            case LifeEffect.Signal _ -> giveUp(why);
-            case LifeEffect.Freeze _ -> answer(Pause.class::isInstance, refused);
+            case LifeEffect.Signal(int _, boolean thaws) when !thaws -> respond(ContainerLife::waitsForSignal, refused);
+            case LifeEffect.Signal _ -> giveUp(reason);
+            case LifeEffect.Freeze _ -> respond(Pause.class::isInstance, refused);
             // After a signal the container may be ending already, which is no failure.
-            case LifeEffect.Thaw _ -> answer(Unpause.class::isInstance, refused);
-            case LifeEffect.InspectTask _ -> answer(Check.class::isInstance, refused);
+            case LifeEffect.Thaw _ -> respond(Unpause.class::isInstance, refused);
+            case LifeEffect.InspectTask _ -> respond(Check.class::isInstance, refused);
             // The next check or start deletes the task.
             case LifeEffect.DeleteTask _ -> proceed();
             case LifeEffect.DeleteContainer _ -> {
-                answer(
+                respond(
                         request -> request instanceof Remove || request.equals(new Wait(WaitCondition.REMOVED)),
                         refused);
-                answer(request -> !(request instanceof Wait), DONE);
+                respond(request -> !(request instanceof Wait), DONE);
             }
             case LifeEffect.DeleteVolumes _ -> {
-                answer(Remove.class::isInstance, refused);
-                answerAfterRemoval();
+                respond(Remove.class::isInstance, refused);
+                respondAfterRemoval();
             }
         }
     }
 
     /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
-    private void startFailed(IOException why, Instant now) {
-        String words = String.valueOf(why.getMessage());
+    private void startFailed(IOException reason, Instant now) {
+        String words = String.valueOf(reason.getMessage());
         int code = CommandExit.of(new ContainersException(Reason.FAILED, words), CommandExit.NOT_STARTED);
         LifeRecord next = record.in(startedInVain(code, words));
         effects.add(new LifeEffect.Release());
         // StartTask may have stored its record, so this one is stored even if it is the same as before.
-        record = record.restarts().pending() ? restartingIfWanted(next, now) : next;
+        record = record.restarts().pending() ? restartingIfDesired(next, now) : next;
         effects.add(new LifeEffect.Store(record));
         effects.add(new LifeEffect.Disconnect());
-        answer(ContainerLife::waitsForStart, new Refused(why));
+        respond(ContainerLife::waitsForStart, new Refused(reason));
         if (!record.restarts().pending()) {
-            answer(new Wait(WaitCondition.NOT_RUNNING)::equals, exitCode());
+            respond(new Wait(WaitCondition.NOT_RUNNING)::equals, exitCode());
         }
         if (isAutoRemoved()) {
             effects.add(new LifeEffect.DeleteContainer());
@@ -421,7 +421,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             store(record.in(new Running(running.startedAt(), running.pid(), paused)));
         }
         effects.add(new LifeEffect.Tell(event));
-        answer(request -> request instanceof Pause || request instanceof Unpause, DONE);
+        respond(request -> request instanceof Pause || request instanceof Unpause, DONE);
     }
 
     private void deleted() {
@@ -432,12 +432,12 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         if (removesVolumes) {
             effects.add(new LifeEffect.DeleteVolumes());
         } else {
-            answerAfterRemoval();
+            respondAfterRemoval();
         }
     }
 
-    private void answerAfterRemoval() {
-        open.forEach((ticket, request) -> effects.add(new LifeEffect.Answer(ticket, afterRemoval(request, DONE))));
+    private void respondAfterRemoval() {
+        open.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, afterRemoval(request, DONE))));
         open.clear();
     }
 
@@ -453,7 +453,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             return;
         }
         effects.add(new LifeEffect.Adopt());
-        answer(Check.class::isInstance, DONE);
+        respond(Check.class::isInstance, DONE);
     }
 
     private void foundEnded(LifeEvent.End end, Instant now) {
@@ -484,11 +484,11 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    private void answer(Predicate<LifeRequest> which, Outcome outcome) {
+    private void respond(Predicate<LifeRequest> which, Outcome outcome) {
         for (var requests = open.entrySet().iterator(); requests.hasNext(); ) {
             var request = requests.next();
             if (which.test(request.getValue())) {
-                effects.add(new LifeEffect.Answer(request.getKey(), outcome));
+                effects.add(new LifeEffect.Respond(request.getKey(), outcome));
                 requests.remove();
             }
         }
@@ -536,11 +536,11 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return time.isPresent() && !now.isBefore(time.get());
     }
 
-    private static Optional<Outcome> conflict(String why) {
-        return Optional.of(refused(Reason.CONFLICT, why));
+    private static Optional<Outcome> conflict(String reason) {
+        return Optional.of(refused(Reason.CONFLICT, reason));
     }
 
-    private static Outcome refused(Reason reason, String why) {
-        return new Refused(new ContainersException(reason, why));
+    private static Outcome refused(Reason reason, String message) {
+        return new Refused(new ContainersException(reason, message));
     }
 }

@@ -276,11 +276,11 @@ final class ContainerRecords {
         return new Kept(kept.plan().labelled(labels), kept.image());
     }
 
-    private static void setAside(String id, Exception why) {
+    private static void setAside(String id, Exception reason) {
         LOG.log(
                 Level.ERROR,
                 () -> "set aside a container whose record cannot be read; its files stay id=%s reason=%s"
-                        .formatted(id, DamagedData.reason(why)));
+                        .formatted(id, DamagedData.reason(reason)));
     }
 
     private io.panal.containerd.containers.Container get(String id) throws ContainersException {

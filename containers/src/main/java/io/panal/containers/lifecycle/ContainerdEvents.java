@@ -58,11 +58,11 @@ final class ContainerdEvents implements AutoCloseable {
                     LOG.log(Level.WARNING, "cannot check containers, trying again", failed);
                 }
             }
-            awaitAnswer();
+            awaitResponse();
         }
     }
 
-    private void awaitAnswer() {
+    private void awaitResponse() {
         while (!closing && !containerd.isAnswering()) {
             try {
                 Thread.sleep(LOOK_AGAIN_MILLIS);

@@ -57,12 +57,13 @@ final class Creation {
         this.volumes = volumes;
     }
 
-    TrackedContainer create(ContainerPlan wanted, StoredImage image) throws IOException {
+    TrackedContainer create(ContainerPlan requested, StoredImage image) throws IOException {
         var labels = new TreeMap<String, String>(image.configuration().labels());
-        labels.putAll(wanted.labels());
-        var plan = wanted.on(wanted.host().watched(health(wanted, image.configuration())))
+        labels.putAll(requested.labels());
+        var plan = requested
+                .on(requested.host().watched(health(requested, image.configuration())))
                 .labelled(labels);
-        VolumeMounts.requireAnswers(plan);
+        VolumeMounts.requireResponses(plan);
         var mistake = onUserPaths(plan, () -> RuntimeSpecification.mistake(plan));
         if (mistake.isPresent()) {
             throw new ContainersException(Reason.INVALID, mistake.get());
@@ -125,21 +126,21 @@ final class Creation {
 
     private RuntimeProcess process(ContainerPlan plan, ImageConfiguration.ImageProcess image, Accounts accounts)
             throws ContainersException {
-        var wanted = plan.process();
+        var requested = plan.process();
         var security = plan.host().security();
         return new RuntimeProcess(
                 arguments(plan, image),
                 RuntimeProcess.environment(
                         plan.host().names().hostname(),
-                        wanted.terminal(),
-                        RuntimeProcess.layers(wanted.environment(), image.environment())),
-                wanted.directory().orElse(image.directory().isEmpty() ? "/" : image.directory()),
-                accounts.resolve(wanted.user().orElse(image.user()), security.groups()),
+                        requested.terminal(),
+                        RuntimeProcess.layers(requested.environment(), image.environment())),
+                requested.directory().orElse(image.directory().isEmpty() ? "/" : image.directory()),
+                accounts.resolve(requested.user().orElse(image.user()), security.groups()),
                 Capabilities.of(security, host.capabilities()),
                 plan.host().limits().ulimits(),
-                wanted.terminal(),
+                requested.terminal(),
                 security.noNewPrivileges(),
-                wanted.terminalSize());
+                requested.terminalSize());
     }
 
     private static List<String> arguments(ContainerPlan plan, ImageConfiguration.ImageProcess image)

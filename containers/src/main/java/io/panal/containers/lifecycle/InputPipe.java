@@ -49,9 +49,9 @@ final class InputPipe extends BlockOutput {
             var piece = arena.allocate(Math.max(1, Math.min(PIECE_BYTES, length)));
             int written = 0;
             while (written < length) {
-                int wanted = Math.min(PIECE_BYTES, length - written);
-                MemorySegment.copy(bytes, start + written, piece, ValueLayout.JAVA_BYTE, 0, wanted);
-                written += writeSome(piece.asSlice(0, wanted));
+                int requested = Math.min(PIECE_BYTES, length - written);
+                MemorySegment.copy(bytes, start + written, piece, ValueLayout.JAVA_BYTE, 0, requested);
+                written += writeSome(piece.asSlice(0, requested));
             }
         } finally {
             lock.unlock();

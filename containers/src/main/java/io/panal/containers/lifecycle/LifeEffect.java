@@ -9,7 +9,7 @@ sealed interface LifeEffect {
 
     record Tell(ContainerEvent event) implements LifeEffect {}
 
-    record Answer(long ticket, Outcome outcome) implements LifeEffect {}
+    record Respond(long ticket, Outcome outcome) implements LifeEffect {}
 
     /// Reads the streams of a process that an earlier daemon started.
     record Adopt() implements LifeEffect {}
@@ -62,5 +62,5 @@ sealed interface LifeEffect {
     /// The answer to a wait.
     record Ended(int code) implements Outcome {}
 
-    record Refused(IOException why) implements Outcome {}
+    record Refused(IOException reason) implements Outcome {}
 }

@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /// What a [ContainerLife] hears. Each `at` is a time of the host's clock, which is only shown to users.
 sealed interface LifeEvent {
-    /// @param ticket identifies the request's [LifeEffect.Answer]
+    /// @param ticket identifies the request's [LifeEffect.Respond]
     record Asked(long ticket, LifeRequest request, Instant at) implements LifeEvent {}
 
     /// The caller of a [LifeRequest.Wait] has left, and needs no answer.
@@ -46,7 +46,7 @@ sealed interface LifeEvent {
 
     record Succeeded(LifeEffect.Action action, Instant at) implements Result {}
 
-    record Failed(LifeEffect.Action action, IOException why) implements Result {}
+    record Failed(LifeEffect.Action action, IOException reason) implements Result {}
 
     record TaskCreated(int pid, Instant at) implements Result {}
 

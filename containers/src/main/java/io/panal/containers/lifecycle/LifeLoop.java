@@ -133,8 +133,8 @@ final class LifeLoop {
                 var effects = life.on(event.get(), now());
                 event = Optional.empty();
                 for (LifeEffect effect : effects) {
-                    if (effect instanceof LifeEffect.Answer(long ticket, Outcome outcome)) {
-                        answer(ticket, outcome);
+                    if (effect instanceof LifeEffect.Respond(long ticket, Outcome outcome)) {
+                        respond(ticket, outcome);
                     } else {
                         event = lifecycle.perform(container, effect);
                     }
@@ -145,7 +145,7 @@ final class LifeLoop {
         }
     }
 
-    private synchronized void answer(long ticket, Outcome outcome) {
+    private synchronized void respond(long ticket, Outcome outcome) {
         Optional.ofNullable(replies.remove(ticket)).ifPresent(reply -> reply.give(outcome));
     }
 

@@ -82,7 +82,7 @@ final class Lifecycle {
                     volumes.releaseAll(container.plan());
                 }
                 case LifeEffect.Disconnect _ -> supervisor.disconnect(container.view());
-                case LifeEffect.Answer _ -> throw new IllegalStateException("answers go to callers: " + effect);
+                case LifeEffect.Respond _ -> throw new IllegalStateException("answers go to callers: " + effect);
             }
             return Optional.empty();
         } catch (IOException failed) {
@@ -93,13 +93,14 @@ final class Lifecycle {
         }
     }
 
-    private static Optional<LifeEvent.Result> failed(TrackedContainer container, LifeEffect effect, IOException why) {
+    private static Optional<LifeEvent.Result> failed(
+            TrackedContainer container, LifeEffect effect, IOException reason) {
         LOG.log(
                 isHeard(effect) ? Level.DEBUG : Level.WARNING,
                 () -> "a step in a container's life failed id=%s step=%s reason=%s"
-                        .formatted(container.id(), effect.getClass().getSimpleName(), why.getMessage()));
+                        .formatted(container.id(), effect.getClass().getSimpleName(), reason.getMessage()));
         return effect instanceof LifeEffect.Action action
-                ? Optional.of(new LifeEvent.Failed(action, why))
+                ? Optional.of(new LifeEvent.Failed(action, reason))
                 : Optional.empty();
     }
 
@@ -146,7 +147,7 @@ final class Lifecycle {
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
         VolumeMounts.refuseFrozen(container.plan());
-        VolumeMounts.requireAnswers(container.plan());
+        VolumeMounts.requireResponses(container.plan());
         Propagation.check(container.plan());
         mountVolumes(container);
         SharedNamespaces.enter(container.plan(), settings, this::pid);

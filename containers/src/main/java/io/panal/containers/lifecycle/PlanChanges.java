@@ -44,13 +44,13 @@ final class PlanChanges {
 
     void rename(String id, String name) throws IOException {
         change(id, container -> {
-            String former = container.plan().name();
+            String previous = container.plan().name();
             tracked.claim(name, id);
             try {
                 replan(container, container.plan().renamed(name));
             } finally {
-                if (!former.equals(name)) {
-                    tracked.release(container.plan().name().equals(name) ? former : name, id);
+                if (!previous.equals(name)) {
+                    tracked.release(container.plan().name().equals(name) ? previous : name, id);
                 }
             }
         });

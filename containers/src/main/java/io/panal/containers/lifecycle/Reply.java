@@ -17,8 +17,8 @@ public final class Reply implements AutoCloseable {
         this.withdraw = withdraw;
     }
 
-    void give(Outcome answer) {
-        outcome = answer;
+    void give(Outcome response) {
+        outcome = response;
         given.countDown();
     }
 
@@ -65,8 +65,8 @@ public final class Reply implements AutoCloseable {
     }
 
     private Outcome accepted() throws IOException {
-        if (outcome instanceof LifeEffect.Refused(IOException why)) {
-            throw why;
+        if (outcome instanceof LifeEffect.Refused(IOException reason)) {
+            throw reason;
         }
         return outcome;
     }

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 public final class RuntimeWatch {
     private static final System.Logger LOG = System.getLogger(RuntimeWatch.class.getName());
 
-    private static final int ANSWER_SECONDS = 3;
+    private static final int RESPONSE_SECONDS = 3;
     /// The exit code is lost with the shim, so one that is only slow gets this time.
     private static final Duration BEFORE_KILL = Duration.ofSeconds(12);
 
@@ -94,7 +94,7 @@ public final class RuntimeWatch {
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Suspect suspect : suspects) {
                 scope.execute(() -> {
-                    if (!answers(suspect.container().id())) {
+                    if (!responds(suspect.container().id())) {
                         hanging.put(suspect.container().id(), suspect);
                     }
                 });
@@ -104,12 +104,12 @@ public final class RuntimeWatch {
     }
 
     /// containerd gives a shim two seconds, and then fails, or calls the task's state unknown.
-    private boolean answers(String id) {
+    private boolean responds(String id) {
         var request = GetRequest.newBuilder().setContainerId(id).build();
         try {
             return Containerd.call(() -> containerd
                                     .tasks()
-                                    .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                                    .withDeadlineAfter(RESPONSE_SECONDS, TimeUnit.SECONDS)
                                     .get(request))
                             .getProcess()
                             .getPid()

@@ -195,12 +195,12 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private void write(LogLines wanted) throws IOException {
-        if (wanted.length() == 0) {
+    private void write(LogLines desired) throws IOException {
+        if (desired.length() == 0) {
             return;
         }
         var file = opened();
-        var bytes = wanted.bytes();
+        var bytes = desired.bytes();
         try {
             while (bytes.hasRemaining()) {
                 file.write(bytes);

@@ -35,9 +35,9 @@ public final class LogForwarding {
     public static Optional<Thread> begin(LogPlan plan, LogFile log) {
         var now = new LogQuery(true, true, Optional.of(Instant.now()), Optional.empty(), -1, true);
         return plan.forwarding()
-                .map(wanted -> Thread.ofVirtual()
-                        .name("log " + wanted.sender().id())
-                        .start(() -> new LogForwarding(wanted, log).run(now)));
+                .map(desired -> Thread.ofVirtual()
+                        .name("log " + desired.sender().id())
+                        .start(() -> new LogForwarding(desired, log).run(now)));
     }
 
     private void run(LogQuery query) {

@@ -42,8 +42,8 @@ public sealed interface ContainerState {
             boolean withHost)
             implements ContainerState {
         /// The state after a failed restart.
-        public Exited startedInVain(int why, String words) {
-            return new Exited(startedAt, finishedAt, why, false, asked, Optional.of(words), false);
+        public Exited startedInVain(int reason, String words) {
+            return new Exited(startedAt, finishedAt, reason, false, asked, Optional.of(words), false);
         }
 
         /// The state after a user has stopped a container that waited for its restart.

@@ -79,11 +79,11 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
 
     private Optional<Boolean> compress() throws ContainersException {
         String text = said("compress", Map.of());
-        Optional<Boolean> wanted = Booleans.parse(text);
-        if (wanted.isEmpty() && !text.isEmpty()) {
+        Optional<Boolean> requested = Booleans.parse(text);
+        if (requested.isEmpty() && !text.isEmpty()) {
             throw invalid("invalid value for compress: \"%s\": expected true or false".formatted(text));
         }
-        return wanted;
+        return requested;
     }
 
     private LogPlan.Forwarding forwarding(Subject subject, Map<String, String> attributes) {
@@ -136,8 +136,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         return Integer.parseInt(text);
     }
 
-    private static ContainersException invalid(String why) {
-        return new ContainersException(ContainersException.Reason.INVALID, why);
+    private static ContainersException invalid(String reason) {
+        return new ContainersException(ContainersException.Reason.INVALID, reason);
     }
 
     private Map<String, String> attributes(Subject subject) throws ContainersException {

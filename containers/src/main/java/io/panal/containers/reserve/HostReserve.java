@@ -73,26 +73,27 @@ public final class HostReserve {
         Use host = groups.memoryOfHost();
         Use share = groups.memory(parent);
         long reserve = reservedBytes.orElse(defaultReserve(host.limit()));
-        long wanted = allowed(
+        long desired = allowed(
                 reserve == 0 ? CgroupShares.UNLIMITED : Math.max(host.limit() - reserve, host.limit() / 10), share);
         // A limit below the use would kill containers, as at the upgrade of a full host.
-        if (Math.abs(wanted - share.limit()) > ROUNDING && (share.used() < wanted * 0.95 || wanted > share.limit())) {
-            groups.limitMemory(parent, wanted);
+        if (Math.abs(desired - share.limit()) > ROUNDING
+                && (share.used() < desired * 0.95 || desired > share.limit())) {
+            groups.limitMemory(parent, desired);
         }
         List<Condition> found = new ArrayList<>(killed());
-        if (wanted - share.used() < Math.min(wanted / 12, 256 * MIB)) {
+        if (desired - share.used() < Math.min(desired / 12, 256 * MIB)) {
             Optional<Tenant> largest = largest(group -> groups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
-                            .formatted(share.used() / MIB, wanted / MIB, mostBy(largest)),
+                            .formatted(share.used() / MIB, desired / MIB, mostBy(largest)),
                     "add memory or nodes"
                             + largest.map(tenant -> ", or set a limit: "
                                             + limiting(
                                                     tenant,
                                                     "--limit-memory %1$dm",
                                                     "--memory %1$dm --memory-swap %1$dm",
-                                                    wanted / 2 / MIB))
+                                                    desired / 2 / MIB))
                                     .orElse("")));
         } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
             found.add(
@@ -162,13 +163,13 @@ public final class HostReserve {
         Use host = groups.processesOfHost();
         Use share = groups.processes(parent);
         long headroom = Math.min(Math.clamp(host.limit() / 8, 150, 4000), host.limit() / 3);
-        long wanted = allowed(Math.max(2 * PROCESSES_OF_START, share.used() + host.left() - headroom), share);
-        boolean moves = Math.abs(wanted - share.limit()) > headroom / 4
+        long desired = allowed(Math.max(2 * PROCESSES_OF_START, share.used() + host.left() - headroom), share);
+        boolean moves = Math.abs(desired - share.limit()) > headroom / 4
                 && (parent.equals(ContainersSettings.CGROUP) || share.limit() > host.limit());
         if (moves) {
-            groups.limitProcesses(parent, wanted);
+            groups.limitProcesses(parent, desired);
         }
-        long limit = moves ? wanted : share.limit();
+        long limit = moves ? desired : share.limit();
         if (Math.min(limit - share.used(), host.left()) > PROCESSES_OF_START) {
             return List.of();
         }
@@ -188,8 +189,8 @@ public final class HostReserve {
                         .orElse("stop other programs of that host")));
     }
 
-    private long allowed(long wanted, Use share) {
-        return parent.equals(ContainersSettings.CGROUP) ? wanted : Math.min(wanted, share.limit());
+    private long allowed(long desired, Use share) {
+        return parent.equals(ContainersSettings.CGROUP) ? desired : Math.min(desired, share.limit());
     }
 
     private Optional<Tenant> largest(Reading reading) {

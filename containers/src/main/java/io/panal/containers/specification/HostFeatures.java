@@ -50,24 +50,25 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
     /// The device that a user names, or all devices in a directory, with their paths in the container.
     ///
     /// @throws ContainersException if there is none
-    static List<DeviceNode> devices(IsolationPlan.Device wanted) throws IOException {
-        var named = Path.of(wanted.source());
+    static List<DeviceNode> devices(IsolationPlan.Device requested) throws IOException {
+        var named = Path.of(requested.source());
         if (!Files.exists(named)) {
-            throw noDevice(wanted, "no such file or directory");
+            throw noDevice(requested, "no such file or directory");
         }
         var root = named.toRealPath();
         var found = new ArrayList<DeviceNode>();
         try (Stream<Path> paths = Files.walk(root)) {
             for (var path : (Iterable<Path>) paths::iterator) {
-                var inside =
-                        Path.of(wanted.target()).resolve(root.relativize(path)).normalize();
+                var inside = Path.of(requested.target())
+                        .resolve(root.relativize(path))
+                        .normalize();
                 DeviceNode.at(path)
                         .map(device -> device.named(inside.toString()))
                         .ifPresent(found::add);
             }
         }
         if (found.isEmpty()) {
-            throw noDevice(wanted, "not a device node");
+            throw noDevice(requested, "not a device node");
         }
         return found;
     }
@@ -84,10 +85,10 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
                         ContainersException.Reason.INVALID, "%s is not a device node".formatted(path)));
     }
 
-    private static ContainersException noDevice(IsolationPlan.Device wanted, String why) {
+    private static ContainersException noDevice(IsolationPlan.Device requested, String reason) {
         return new ContainersException(
                 ContainersException.Reason.INVALID,
                 "error gathering device information while adding custom device \"%s\": %s"
-                        .formatted(wanted.source(), why));
+                        .formatted(requested.source(), reason));
     }
 }

@@ -64,10 +64,10 @@ public record RuntimeProcess(
     }
 
     /// The variables of the plan, then those that only the image defines: dockerd's order.
-    public static List<List<String>> layers(List<String> wanted, List<String> image) {
-        var said = wanted.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
+    public static List<List<String>> layers(List<String> requested, List<String> image) {
+        var said = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
         return List.of(
-                wanted,
+                requested,
                 image.stream()
                         .filter(variable -> !said.contains(variable.split("=", 2)[0]))
                         .toList());

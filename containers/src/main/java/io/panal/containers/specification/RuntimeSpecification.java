@@ -69,15 +69,15 @@ public record RuntimeSpecification(
     }
 
     private void diskRates(ObjectNode resources) throws IOException {
-        for (var wanted : further().rates()) {
-            var device = HostFeatures.disk(wanted.path());
+        for (var requested : further().rates()) {
+            var device = HostFeatures.disk(requested.path());
             resources
                     .withObjectProperty("blockIO")
-                    .withArrayProperty(wanted.limit())
+                    .withArrayProperty(requested.limit())
                     .addObject()
                     .put("major", device.major())
                     .put("minor", device.minor())
-                    .put(wanted.limit().equals(IsolationPlan.DiskRate.WEIGHT) ? "weight" : "rate", wanted.rate());
+                    .put(requested.limit().equals(IsolationPlan.DiskRate.WEIGHT) ? "weight" : "rate", requested.rate());
         }
     }
 
@@ -262,8 +262,8 @@ public record RuntimeSpecification(
 
     private List<DeviceNode> given() throws IOException {
         var devices = new ArrayList<DeviceNode>();
-        for (var wanted : isolation().devices()) {
-            devices.addAll(HostFeatures.devices(wanted));
+        for (var requested : isolation().devices()) {
+            devices.addAll(HostFeatures.devices(requested));
         }
         return devices;
     }
@@ -298,9 +298,9 @@ public record RuntimeSpecification(
                         .put("major", Long.parseLong(device.substring(0, colon)))
                         .put("minor", Long.parseLong(device.substring(colon + 1)));
             }
-            for (var wanted : isolation().devices()) {
-                for (var device : HostFeatures.devices(wanted)) {
-                    allow(devices, device.type(), wanted.access())
+            for (var requested : isolation().devices()) {
+                for (var device : HostFeatures.devices(requested)) {
+                    allow(devices, device.type(), requested.access())
                             .put("major", device.major())
                             .put("minor", device.minor());
                 }

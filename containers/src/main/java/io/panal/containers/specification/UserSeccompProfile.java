@@ -72,8 +72,8 @@ final class UserSeccompProfile {
         return made;
     }
 
-    private static ContainersException refusal(String why) {
-        return new ContainersException(Reason.INVALID, why);
+    private static ContainersException refusal(String reason) {
+        return new ContainersException(Reason.INVALID, reason);
     }
 
     private static void copy(JsonNode from, ObjectNode to, String key) {

@@ -89,7 +89,7 @@ public final class VolumeMounts {
     }
 
     /// @throws IOException if a file system that the container mounts is silent
-    public static void requireAnswers(ContainerPlan plan) throws IOException {
+    public static void requireResponses(ContainerPlan plan) throws IOException {
         for (Path path : userPaths(plan)) {
             MountProbes.require(path);
         }
@@ -157,7 +157,7 @@ public final class VolumeMounts {
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
     public <T> T during(Container container, NetworkNamespace.Work<T> work) throws IOException {
         refuseFrozen(container.plan());
-        requireAnswers(container.plan());
+        requireResponses(container.plan());
         var user = new Object();
         List<MountPlan.Volume> volumes = volumes(container.plan());
         if (!container.state().isRunning()

@@ -149,7 +149,7 @@ public final class Volumes {
             return part.isAbsolute() || part.startsWith("..")
                     ? Optional.of(
                             "invalid mount config for type \"volume\": subpath must be a relative path within the volume")
-                    : mistake().map(why -> "create %s: %s".formatted(name, why));
+                    : mistake().map(reason -> "create %s: %s".formatted(name, reason));
         }
 
         private Optional<String> mistake() {

@@ -38,10 +38,10 @@ public record Accounts(String passwd, String group) {
     /// Resolves `user[:group]`, names or numbers, as Docker does. A number is always the id, whatever names
     /// the files contain. Unless a group is given, the groups that have the user as a member are added.
     ///
-    /// @param wanted empty for root
+    /// @param requested empty for root
     /// @param additional names or numbers of additional groups
-    public Identity resolve(String wanted, List<String> additional) throws ContainersException {
-        var parts = wanted.split(":", 2);
+    public Identity resolve(String requested, List<String> additional) throws ContainersException {
+        var parts = requested.split(":", 2);
         var userPart = parts[0].isEmpty() ? "0" : parts[0];
         var groupPart = parts.length > 1 ? parts[1] : "";
         Optional<Long> number = number(userPart);
@@ -71,13 +71,13 @@ public record Accounts(String passwd, String group) {
         return new Identity(uid, gid, List.copyOf(groups));
     }
 
-    private long gid(String wanted) throws ContainersException {
-        return number(wanted)
-                .or(() -> groups().filter(candidate -> candidate.name.equals(wanted))
+    private long gid(String requested) throws ContainersException {
+        return number(requested)
+                .or(() -> groups().filter(candidate -> candidate.name.equals(requested))
                         .map(Group::gid)
                         .findFirst())
-                .orElseThrow(
-                        () -> invalid("unable to find group %s: no matching entries in group file".formatted(wanted)));
+                .orElseThrow(() ->
+                        invalid("unable to find group %s: no matching entries in group file".formatted(requested)));
     }
 
     /// The id that a text is; empty for a name. As in Go, a number may have a sign.

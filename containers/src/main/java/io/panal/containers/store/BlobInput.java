@@ -31,11 +31,11 @@ final class BlobInput extends BlockInput {
 
     private void next() throws IOException {
         try {
-            var answer = pieces.read();
-            ended = answer == null;
-            piece = answer == null
+            var response = pieces.read();
+            ended = response == null;
+            piece = response == null
                     ? InputStream.nullInputStream()
-                    : answer.getData().newInput();
+                    : response.getData().newInput();
         } catch (StatusException refused) {
             throw new ContainersException(refused.getStatus().asRuntimeException());
         } catch (StatusRuntimeException refused) {

@@ -88,12 +88,12 @@ public final class ContainerdProcess implements AutoCloseable {
                 throw refused;
             }
             close();
-            throw new IOException(whyIncomplete(refused), refused);
+            throw new IOException(reasonIncomplete(refused), refused);
         }
     }
 
     /// containerd 1.6 listens even if a plugin has failed, and tells the reason only to its log.
-    private String whyIncomplete(ContainersException refused) throws IOException {
+    private String reasonIncomplete(ContainersException refused) throws IOException {
         Path log = state.resolve("containerd.log");
         Optional<String> cause;
         try (var lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {

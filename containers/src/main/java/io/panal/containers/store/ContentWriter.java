@@ -146,12 +146,12 @@ public final class ContentWriter implements AutoCloseable {
     }
 
     private WriteContentResponse receive() throws ContainersException {
-        var answer = next();
-        if (answer == null) {
+        var response = next();
+        if (response == null) {
             throw new ContainersException(
                     ContainersException.Reason.UNAVAILABLE, "containerd ended the upload of " + digest);
         }
-        return answer;
+        return response;
     }
 
     /// @return null at the end of the call

@@ -255,7 +255,7 @@ class ContainerLifeInvariantsTest {
         assertThat(signals(host)).containsExactly(TERM, Signals.KILL);
         host.pass(Duration.ofSeconds(15));
 
-        assertThat(host.answers.get(stop)).isInstanceOf(Refused.class);
+        assertThat(host.responses.get(stop)).isInstanceOf(Refused.class);
     }
 
     @Test
@@ -283,8 +283,8 @@ class ContainerLifeInvariantsTest {
         crash(host, 0);
         host.settle();
 
-        assertThat(host.answers.get(restart)).isInstanceOf(Refused.class);
-        assertThat(host.answers.get(stop)).isEqualTo(new Done(true));
+        assertThat(host.responses.get(restart)).isInstanceOf(Refused.class);
+        assertThat(host.responses.get(stop)).isEqualTo(new Done(true));
         assertThat(host.state()).isInstanceOf(ContainerState.Exited.class);
         assertThat(host.isConnected).isFalse();
     }
@@ -296,7 +296,7 @@ class ContainerLifeInvariantsTest {
 
         crash(host, 7);
 
-        assertThat(host.answers.get(wait)).isEqualTo(new Ended(7));
+        assertThat(host.responses.get(wait)).isEqualTo(new Ended(7));
         assertThat(host.exists || host.hasVolumes).isFalse();
     }
 }

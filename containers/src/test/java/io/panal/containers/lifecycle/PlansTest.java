@@ -48,8 +48,8 @@ class PlansTest {
             1234     | 1234 | 0    | 0
             1:2      | 1    | 2    | 2
             """)
-    void usersAreResolvedAsDockerDoes(String wanted, long uid, long gid, String groups) throws Exception {
-        var identity = ACCOUNTS.resolve(wanted, List.of());
+    void usersAreResolvedAsDockerDoes(String requested, long uid, long gid, String groups) throws Exception {
+        var identity = ACCOUNTS.resolve(requested, List.of());
 
         assertThat(identity.uid()).isEqualTo(uid);
         assertThat(identity.gid()).isEqualTo(gid);
@@ -89,17 +89,17 @@ class PlansTest {
 
     @ParameterizedTest
     @CsvSource({"1000", "01000", "+1000", "1000:1000"})
-    void aNumberIsAlwaysTheId(String wanted) throws Exception {
-        var accounts = new Accounts(wanted.split(":", 2)[0] + ":x:0:0\nweb:x:1000:1000\n", "1000:x:0:\n");
+    void aNumberIsAlwaysTheId(String requested) throws Exception {
+        var accounts = new Accounts(requested.split(":", 2)[0] + ":x:0:0\nweb:x:1000:1000\n", "1000:x:0:\n");
 
-        assertThat(accounts.resolve(wanted, List.of("1000")))
+        assertThat(accounts.resolve(requested, List.of("1000")))
                 .isEqualTo(new Accounts.Identity(1000, 1000, List.of(1000L)));
     }
 
     @ParameterizedTest
     @CsvSource({"-1", "4294967295", "4294967296", "99999999999999999999"})
-    void aNumberThatIsNoIdIsNoNameEither(String wanted) {
-        assertThatThrownBy(() -> new Accounts(wanted + ":x:0:0\n", "").resolve(wanted, List.of()))
+    void aNumberThatIsNoIdIsNoNameEither(String requested) {
+        assertThatThrownBy(() -> new Accounts(requested + ":x:0:0\n", "").resolve(requested, List.of()))
                 .hasMessageContaining("must be in range");
     }
 

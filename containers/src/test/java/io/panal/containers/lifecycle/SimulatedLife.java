@@ -35,7 +35,7 @@ final class SimulatedLife {
     private final List<Object> history = new ArrayList<>();
     final List<ContainerEvent> told = new ArrayList<>();
     final Map<Long, LifeRequest> open = new HashMap<>();
-    final Map<Long, Outcome> answers = new HashMap<>();
+    final Map<Long, Outcome> responses = new HashMap<>();
     /// Reports of ends that containerd has not delivered yet.
     final List<LifeEvent.ProcessEnded> reports = new ArrayList<>();
 
@@ -177,7 +177,7 @@ final class SimulatedLife {
                 stored = record;
             }
             case LifeEffect.Tell(ContainerEvent event) -> tell(event);
-            case LifeEffect.Answer(long ticket, Outcome outcome) -> answer(ticket, outcome);
+            case LifeEffect.Respond(long ticket, Outcome outcome) -> respond(ticket, outcome);
             case LifeEffect.Disconnect _ -> {
                 invariant(!runs() || isStray, "a running container keeps its network");
                 isConnected = false;
@@ -288,10 +288,10 @@ final class SimulatedLife {
         }
     }
 
-    private void answer(long ticket, Outcome outcome) {
+    private void respond(long ticket, Outcome outcome) {
         LifeRequest request = open.remove(ticket);
         invariant(request != null, "a request has one answer, and a withdrawn one has none");
-        answers.put(ticket, outcome);
+        responses.put(ticket, outcome);
         if (outcome instanceof LifeEffect.Refused) {
             return;
         }

@@ -110,11 +110,11 @@ class LogFileTest {
                 "json-file | max-file | invalid value for max-file",
                 "splunk | | no log driver named 'splunk' is registered",
             })
-    void anOptionOfAnotherDriverIsRefused(String driver, @Nullable String option, String why) {
+    void anOptionOfAnotherDriverIsRefused(String driver, @Nullable String option, String reason) {
         var wish = new LogDriverOptions(driver, option == null ? Map.of() : Map.of(option, "x"));
 
         assertThatThrownBy(() -> wish.plan(new LogDriverOptions.Subject("", "", "", "", Map.of(), List.of())))
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 
     @Test

@@ -69,8 +69,8 @@ public record Deployer(User user, View view) {
         return ofStack(stack).or(() -> switch (object) {
             case Service service ->
                 rights.refusal(service.spec())
-                        .map(why -> "service %s already has more than this user may give it: %s"
-                                .formatted(service.spec().name(), why));
+                        .map(reason -> "service %s already has more than this user may give it: %s"
+                                .formatted(service.spec().name(), reason));
             case Task task -> ofTask(task, rights);
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
@@ -211,12 +211,12 @@ public record Deployer(User user, View view) {
     }
 
     private Optional<String> ofCount(Id<Service> id, ServiceSpec spec, String stack) {
-        long former =
+        long previous =
                 view.services().find(id).map(service -> tasks(service.spec())).orElse(0L);
-        long all = tasks(spec) <= former
+        long all = tasks(spec) <= previous
                 ? 0
                 : tasks(spec)
-                        - former
+                        - previous
                         + view.servicesOfStack(stack).stream()
                                 .mapToLong(service -> tasks(service.spec()))
                                 .sum();

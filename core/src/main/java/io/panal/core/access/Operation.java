@@ -121,7 +121,7 @@ public enum Operation {
     EXEC_RESIZE("POST /exec/{id}/resize", Right.DEPLOY, Subject.NONE, Place.TASK),
     EXEC_INSPECT("GET /exec/{id}/json", Right.DEPLOY, Subject.NONE, Place.TASK);
 
-    /// For a route with a name in its path, in that object's stack. Otherwise in any stack: [Sight] filters the
+    /// For a route with a name in its path, in that object's stack. Otherwise in any stack: [Visibility] filters the
     /// answer, and the leader judges what is created.
     public enum Right {
         /// Also without a key, because clients hide the reason of a refused ping.

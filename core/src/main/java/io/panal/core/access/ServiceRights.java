@@ -64,8 +64,9 @@ record ServiceRights(Deployer deployer, View view, String stack) {
         return deployer.user().rights().grants();
     }
 
-    Optional<String> extensions(Optional<TaskExtensions> wanted) {
-        return wanted.flatMap(task -> AllowedFields.forbidden(task.hooks(), AllowedFields.OF_HOOKS)
+    Optional<String> extensions(Optional<TaskExtensions> requested) {
+        return requested
+                .flatMap(task -> AllowedFields.forbidden(task.hooks(), AllowedFields.OF_HOOKS)
                         .map(field -> Label.HOOKS + " with " + field)
                         .or(() -> AllowedFields.forbidden(task.host(), AllowedFields.OF_HOST)
                                 .map(field -> Label.HOST + " with " + field)))
@@ -162,10 +163,10 @@ record ServiceRights(Deployer deployer, View view, String stack) {
                 : Optional.of(deployer.grantable("secret %s in %s".formatted(name, field), "--secrets " + name));
     }
 
-    private Optional<String> network(TaskSpec.NetworkTarget wanted) {
+    private Optional<String> network(TaskSpec.NetworkTarget requested) {
         Optional<Network> found =
-                view.networks().find(new Id<>(wanted.target())).or(() -> view.networkNamed(wanted.target()));
-        String name = found.map(network -> network.spec().name()).orElse(wanted.target());
+                view.networks().find(new Id<>(requested.target())).or(() -> view.networkNamed(requested.target()));
+        String name = found.map(network -> network.spec().name()).orElse(requested.target());
         String field = "network %s in Networks".formatted(name);
         if (found.filter(network -> !network.isOfNode() && !network.isPredefined())
                 .isEmpty()) {
@@ -177,20 +178,21 @@ record ServiceRights(Deployer deployer, View view, String stack) {
     }
 
     /// In a network of others, an alias would get a share of the requests to their names.
-    private Optional<String> aliases(ServiceSpec spec, TaskSpec.NetworkTarget wanted) {
-        if (!wanted.driverOpts().isEmpty()) {
+    private Optional<String> aliases(ServiceSpec spec, TaskSpec.NetworkTarget requested) {
+        if (!requested.driverOpts().isEmpty()) {
             return Optional.of(deployer.onlyAdministrators("Networks.DriverOpts"));
         }
         Predicate<String> isOwn = alias -> spec.name().equals(stack + "_" + alias)
                 && !alias.contains(".")
                 && !deployer.namesOtherStack(alias, 0)
                 && view.serviceNamed(alias).stream()
-                        .flatMap(other -> other.spec().wantedNetworks().stream())
-                        .noneMatch(target -> target.target().equals(wanted.target()));
+                        .flatMap(other -> other.spec().desiredNetworks().stream())
+                        .noneMatch(target -> target.target().equals(requested.target()));
         return view.networks()
-                .find(new Id<>(wanted.target()))
+                .find(new Id<>(requested.target()))
                 .filter(network -> !deployer.owns(network))
-                .flatMap(_ -> wanted.aliases().stream().filter(isOwn.negate()).findFirst())
+                .flatMap(
+                        _ -> requested.aliases().stream().filter(isOwn.negate()).findFirst())
                 .map(alias -> deployer.onlyAdministrators("%s among the Aliases in a shared network".formatted(alias)));
     }
 

@@ -79,7 +79,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
                 end(id, exitCode, outOfMemory, now);
-            case AgentEvent.Failed(Id<Task> id, String why) -> fail(id, why, now);
+            case AgentEvent.Failed(Id<Task> id, String reason) -> fail(id, reason, now);
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
         }
@@ -193,7 +193,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         boolean asked = task.phase() == LocalTask.Phase.STOPPING;
         LocalTask over = task.in(LocalTask.Phase.ENDED, task.containerId(), 0);
         if (asked) {
-            return over.told(now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? whyKilled(task) : "", exitCode);
+            return over.told(
+                    now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? reasonKilled(task) : "", exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
@@ -211,7 +212,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     }
 
     /// Empty if its spec wants it to be killed at once.
-    private static String whyKilled(LocalTask stopped) {
+    private static String reasonKilled(LocalTask stopped) {
         return stopped.order()
                 .map(TaskRequests::container)
                 .filter(spec -> spec.grace().isPositive() && !spec.stopSignal().matches("(?i)(SIG)?KILL|9"))
@@ -227,7 +228,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return output.isEmpty() ? docker : "unhealthy: %s (%s)".formatted(output, docker);
     }
 
-    private void fail(Id<Task> id, String why, Instant now) {
+    private void fail(Id<Task> id, String reason, Instant now) {
         LocalTask task = local(id);
         if (!tasks.containsKey(id)) {
             return;
@@ -235,7 +236,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         boolean unprepared = task.phase() == LocalTask.Phase.PREPARING;
         TaskState state = unprepared ? TaskState.REJECTED : TaskState.FAILED;
         String message = unprepared ? "preparing" : "starting";
-        update(id, task.in(LocalTask.Phase.ENDED).told(now, state, message, why, 0), now);
+        update(id, task.in(LocalTask.Phase.ENDED).told(now, state, message, reason, 0), now);
     }
 
     private void forget(Id<Task> id, Instant now) {
@@ -251,7 +252,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     /// Stores a task's new state and asks for its next step.
     private void update(Id<Task> id, LocalTask changed, Instant now) {
         Optional<TaskStatus> before = local(id).status();
-        if (hasOrders && changed.phase() == LocalTask.Phase.STARTING && !isWanted(changed)) {
+        if (hasOrders && changed.phase() == LocalTask.Phase.STARTING && !isDesired(changed)) {
             effects.add(new AgentEffect.Abandon(id, changed.containerId()));
         }
         LocalTask next = changed.phase().isBusy() || !hasOrders ? changed : step(id, changed, now);
@@ -259,7 +260,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         next.status().filter(status -> !before.equals(Optional.of(status))).ifPresent(status -> news.add(id, status));
     }
 
-    private static boolean isWanted(LocalTask task) {
+    private static boolean isDesired(LocalTask task) {
         return task.order()
                 .filter(order -> order.desired().compareTo(TaskState.RUNNING) <= 0)
                 .isPresent();

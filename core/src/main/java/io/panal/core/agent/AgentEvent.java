@@ -55,8 +55,8 @@ public sealed interface AgentEvent {
 
     /// The work on a task has failed.
     ///
-    /// @param why the reason in Docker's words: `No such image: x`
-    record Failed(Id<Task> task, String why) implements AgentEvent {}
+    /// @param reason the reason in Docker's words: `No such image: x`
+    record Failed(Id<Task> task, String reason) implements AgentEvent {}
 
     /// The container has ended, by itself or after a stop. Its addresses are free again.
     record Exited(Id<Task> task, int exitCode, boolean outOfMemory) implements AgentEvent {

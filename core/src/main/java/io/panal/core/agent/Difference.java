@@ -35,28 +35,29 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
             return new Difference<T, K>(List.of(), List.of());
         }
         // Copying is quicker than calls to lists of several classes; a network may have ten thousand peers.
-        var former = new ArrayList<>(before);
+        var previous = new ArrayList<>(before);
         var next = new ArrayList<>(after);
         List<T> put = new ArrayList<>();
         List<K> gone = new ArrayList<>();
         int old = 0;
         for (T each : next) {
             // Most elements are the same object, so this comparison is quick.
-            if (old < former.size() && Objects.equals(former.get(old), each)) {
+            if (old < previous.size() && Objects.equals(previous.get(old), each)) {
                 old++;
                 continue;
             }
             K elementKey = key.apply(each);
-            while (old < former.size() && key.apply(former.get(old)).compareTo(elementKey) < 0) {
-                gone.add(key.apply(former.get(old++)));
+            while (old < previous.size() && key.apply(previous.get(old)).compareTo(elementKey) < 0) {
+                gone.add(key.apply(previous.get(old++)));
             }
-            boolean isKnown = old < former.size() && key.apply(former.get(old)).equals(elementKey);
-            if (!isKnown || !former.get(old).equals(each)) {
+            boolean isKnown =
+                    old < previous.size() && key.apply(previous.get(old)).equals(elementKey);
+            if (!isKnown || !previous.get(old).equals(each)) {
                 put.add(each);
             }
             old += isKnown ? 1 : 0;
         }
-        former.subList(old, former.size()).forEach(each -> gone.add(key.apply(each)));
+        previous.subList(old, previous.size()).forEach(each -> gone.add(key.apply(each)));
         return new Difference<>(put, gone);
     }
 
@@ -66,9 +67,9 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
 
     /// Applies the difference to the first list and returns the second one. Copies unchanged ranges as a whole.
     ///
-    /// @param former may already lack removed elements, or contain new ones
-    public List<T> on(List<T> former, Function<T, K> key) {
-        List<T> merged = new ArrayList<>(former.size() + put.size());
+    /// @param previous may already lack removed elements, or contain new ones
+    public List<T> on(List<T> previous, Function<T, K> key) {
+        List<T> merged = new ArrayList<>(previous.size() + put.size());
         int taken = 0;
         int fresh = 0;
         int ended = 0;
@@ -76,26 +77,26 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
             boolean isPut = ended == gone.size()
                     || (fresh < put.size() && key.apply(put.get(fresh)).compareTo(gone.get(ended)) < 0);
             K next = isPut ? key.apply(put.get(fresh)) : gone.get(ended);
-            int at = place(next, former, taken, key);
-            merged.addAll(former.subList(taken, at));
-            taken = at < former.size() && key.apply(former.get(at)).equals(next) ? at + 1 : at;
+            int at = place(next, previous, taken, key);
+            merged.addAll(previous.subList(taken, at));
+            taken = at < previous.size() && key.apply(previous.get(at)).equals(next) ? at + 1 : at;
             if (isPut) {
                 merged.add(put.get(fresh++));
             } else {
                 ended++;
             }
         }
-        merged.addAll(former.subList(taken, former.size()));
+        merged.addAll(previous.subList(taken, previous.size()));
         return merged;
     }
 
-    /// The index of the first element whose key is at least `wanted`.
-    static <T, K extends Comparable<K>> int place(K wanted, List<T> list, int from, Function<T, K> key) {
+    /// The index of the first element whose key is at least `sought`.
+    static <T, K extends Comparable<K>> int place(K sought, List<T> list, int from, Function<T, K> key) {
         int low = from;
         int high = list.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (key.apply(list.get(middle)).compareTo(wanted) < 0) {
+            if (key.apply(list.get(middle)).compareTo(sought) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;

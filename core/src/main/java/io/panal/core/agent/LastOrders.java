@@ -16,13 +16,13 @@ public final class LastOrders {
 
     /// At the leader: the message that gives the node these orders.
     public Downward told(String session, Assignments next) {
-        Optional<Assignments> former = last;
+        Optional<Assignments> previous = last;
         last = Optional.of(next);
         Map<String, String> numbers = new LinkedHashMap<>();
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
-        if (former.isPresent()) {
-            OrderChanges changes = OrderChanges.between(former.get(), next).withFiles(numbered);
+        if (previous.isPresent()) {
+            OrderChanges changes = OrderChanges.between(previous.get(), next).withFiles(numbered);
             return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
         }
         Assignments whole = next.withFiles(numbered);
@@ -42,10 +42,10 @@ public final class LastOrders {
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
     public Assignments heard(Downward.Changes news) {
         OrderChanges changes = news.changes().withFiles(number -> news.files().get(Integer.parseInt(number)));
-        Assignments former = last.filter(known -> known.generation() == changes.since())
+        Assignments previous = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));
-        Assignments next = changes.on(former);
+        Assignments next = changes.on(previous);
         last = Optional.of(next);
         return next;
     }

@@ -79,8 +79,8 @@ final class News {
     }
 
     private Duration spacing() {
-        Duration wanted = SPACING_FOR_EACH.multipliedBy(onTheirWay.size());
-        Duration most = wanted.compareTo(LARGEST_SPACING) < 0 ? wanted : LARGEST_SPACING;
+        Duration desired = SPACING_FOR_EACH.multipliedBy(onTheirWay.size());
+        Duration most = desired.compareTo(LARGEST_SPACING) < 0 ? desired : LARGEST_SPACING;
         return most.compareTo(SPACING) < 0 ? SPACING : most;
     }
 

@@ -59,10 +59,10 @@ public record OrderChanges(
             var services = Difference.between(before.services(), after.services(), Balanced::id);
             List<Balanced> put = new ArrayList<>();
             for (Balanced service : services.put()) {
-                Optional<Balanced> former = find(service, before);
-                former.ifPresent(old -> backends.put(
+                Optional<Balanced> previous = find(service, before);
+                previous.ifPresent(old -> backends.put(
                         service.id().value(), Difference.between(old.backends(), service.backends(), Backend::task)));
-                put.add(former.isPresent() ? service.withBackends(List.of()) : service);
+                put.add(previous.isPresent() ? service.withBackends(List.of()) : service);
             }
             return new Members(
                     after.id(),
@@ -95,8 +95,8 @@ public record OrderChanges(
         }
     }
 
-    static OrderChanges between(Assignments former, Assignments next) {
-        List<Overlay> had = former.network().overlays();
+    static OrderChanges between(Assignments previous, Assignments next) {
+        List<Overlay> had = previous.network().overlays();
         Difference<Overlay, Id<Network>> changed =
                 Difference.between(had, next.network().overlays(), Overlay::id);
         List<Members> overlays = new ArrayList<>();
@@ -113,16 +113,16 @@ public record OrderChanges(
             }
         }
         return new OrderChanges(
-                former.generation(),
+                previous.generation(),
                 with(next, List.of(), List.of(), new Lists(List.of(), List.of(), List.of(), List.of())),
-                Difference.between(former.tasks(), next.tasks(), Assignment::task),
-                Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
-                Difference.between(former.network().known(), next.network().known(), Network::id),
+                Difference.between(previous.tasks(), next.tasks(), Assignment::task),
+                Difference.between(previous.volumes(), next.volumes(), VolumeOrder::key),
+                Difference.between(previous.network().known(), next.network().known(), Network::id),
                 overlays,
-                Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()),
+                Difference.between(previous.network().nodes(), next.network().nodes(), Function.identity()),
                 Optional.of(new Difference<>(settings, changed.gone())),
                 Optional.of(Difference.between(
-                                former.network().https().certificates(),
+                                previous.network().https().certificates(),
                                 next.network().https().certificates(),
                                 Served::host))
                         .filter(difference -> !difference.isEmpty()));
@@ -144,12 +144,12 @@ public record OrderChanges(
     }
 
     /// Applies the changes to the previous orders.
-    Assignments on(Assignments former) {
-        Map<Id<Network>, Overlay> carried = overlays(former);
+    Assignments on(Assignments previous) {
+        Map<Id<Network>, Overlay> carried = overlays(previous);
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
         List<Overlay> next = new ArrayList<>();
-        for (Overlay overlay : settings.orElseThrow().on(former.network().overlays(), Overlay::id)) {
+        for (Overlay overlay : settings.orElseThrow().on(previous.network().overlays(), Overlay::id)) {
             Overlay before = carried.getOrDefault(overlay.id(), overlay);
             Members members = changed.get(overlay.id());
             next.add(
@@ -160,18 +160,18 @@ public record OrderChanges(
         }
         Lists lists = new Lists(
                 next,
-                known.on(former.network().known(), Network::id),
+                known.on(previous.network().known(), Network::id),
                 nodes.isEmpty()
-                        ? former.network().nodes()
-                        : nodes.on(former.network().nodes(), Function.identity()),
+                        ? previous.network().nodes()
+                        : nodes.on(previous.network().nodes(), Function.identity()),
                 certificates
                         .map(difference ->
-                                difference.on(former.network().https().certificates(), Served::host))
-                        .orElse(former.network().https().certificates()));
+                                difference.on(previous.network().https().certificates(), Served::host))
+                        .orElse(previous.network().https().certificates()));
         return with(
                 rest,
-                tasks.on(former.tasks(), Assignment::task),
-                volumes.on(former.volumes(), VolumeOrder::key),
+                tasks.on(previous.tasks(), Assignment::task),
+                volumes.on(previous.volumes(), VolumeOrder::key),
                 lists);
     }
 

@@ -69,10 +69,10 @@ public final class Pages<T> {
         return isChanged ? new Pages<>(key, next) : this;
     }
 
-    Optional<T> find(String wanted) {
-        List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(wanted));
-        int at = Difference.place(wanted, page, 0, key);
-        return at < page.size() && key.apply(page.get(at)).equals(wanted)
+    Optional<T> find(String sought) {
+        List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(sought));
+        int at = Difference.place(sought, page, 0, key);
+        return at < page.size() && key.apply(page.get(at)).equals(sought)
                 ? Optional.of(page.get(at))
                 : Optional.empty();
     }
@@ -82,12 +82,12 @@ public final class Pages<T> {
     }
 
     /// The last page that does not begin after a key, or the first one.
-    private int pageOf(String wanted) {
+    private int pageOf(String sought) {
         int low = 0;
         int high = pages.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (firstKey(middle).compareTo(wanted) <= 0) {
+            if (firstKey(middle).compareTo(sought) <= 0) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -105,33 +105,33 @@ public final class Pages<T> {
     }
 
     /// The differences from any other list with the same keys, in their order.
-    List<Change<T>> since(Pages<T> former) {
-        if (former.version.equals(version)) {
+    List<Change<T>> since(Pages<T> previous) {
+        if (previous.version.equals(version)) {
             return List.of();
         }
-        if (!former.version.equals(last.version())) {
-            last = new Comparison<>(former.version, compared(former));
+        if (!previous.version.equals(last.version())) {
+            last = new Comparison<>(previous.version, compared(previous));
         }
         return last.changes();
     }
 
     @SuppressWarnings("ReferenceEquality") // shared pages are the same object
-    private List<Change<T>> compared(Pages<T> former) {
+    private List<Change<T>> compared(Pages<T> previous) {
         List<T> before = new ArrayList<>();
         List<T> after = new ArrayList<>();
         int old = 0;
         int next = 0;
-        while (old < former.pages.size() && next < pages.size()) {
-            if (former.pages.get(old) == pages.get(next)) {
+        while (old < previous.pages.size() && next < pages.size()) {
+            if (previous.pages.get(old) == pages.get(next)) {
                 old++;
                 next++;
-            } else if (former.firstKey(old).compareTo(firstKey(next)) <= 0) {
-                before.addAll(former.pages.get(old++));
+            } else if (previous.firstKey(old).compareTo(firstKey(next)) <= 0) {
+                before.addAll(previous.pages.get(old++));
             } else {
                 after.addAll(pages.get(next++));
             }
         }
-        former.pages.subList(old, former.pages.size()).forEach(before::addAll);
+        previous.pages.subList(old, previous.pages.size()).forEach(before::addAll);
         pages.subList(next, pages.size()).forEach(after::addAll);
         return compared(before, after);
     }

@@ -59,8 +59,8 @@ public final class SharedList<S, T> extends AbstractList<T> {
     }
 
     /// @return empty if the former list is of another kind, so that all elements must be compared
-    <K extends Comparable<K>> Optional<Difference<T, K>> since(List<T> former, Function<T, K> key) {
-        return pagesOf(former).map(known -> {
+    <K extends Comparable<K>> Optional<Difference<T, K>> since(List<T> previous, Function<T, K> key) {
+        return pagesOf(previous).map(known -> {
             List<T> put = new ArrayList<>();
             List<K> gone = new ArrayList<>();
             for (Pages.Change<S> change : pages.since(known)) {

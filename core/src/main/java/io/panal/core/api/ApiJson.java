@@ -87,7 +87,7 @@ public final class ApiJson {
         Slots.Count count = view.countOf(service.id());
         ObjectNode node = JSON.objectNode();
         node.put("RunningTasks", count.running() - stranded(view, service));
-        node.put("DesiredTasks", wanted(service.spec().mode(), count.live()));
+        node.put("DesiredTasks", desired(service.spec().mode(), count.live()));
         node.put(
                 "CompletedTasks",
                 service.jobStatus().map(job -> completed(view, service, job)).orElse(0L));
@@ -119,7 +119,7 @@ public final class ApiJson {
                 .count();
     }
 
-    private static long wanted(ServiceSpec.Mode mode, long live) {
+    private static long desired(ServiceSpec.Mode mode, long live) {
         return switch (mode) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count();
             case ServiceSpec.Mode.ReplicatedJob job ->
@@ -172,7 +172,7 @@ public final class ApiJson {
             container.remove("HasLocalData");
         }
         node.put("DesiredState", task.desiredState().word());
-        if (task.isWanted() && task.pace().crashes() > 1) {
+        if (task.isDesired() && task.pace().crashes() > 1) {
             // Docker has no such field.
             ObjectNode loop =
                     node.putObject("CrashLoop").put("Count", task.pace().crashes());
@@ -361,7 +361,7 @@ public final class ApiJson {
             ca.remove("ExternalCAs");
         }
         node.set("Spec", spec);
-        node.set("TLSInfo", Codec.JSON.tree(cluster.authority().wanted()));
+        node.set("TLSInfo", Codec.JSON.tree(cluster.authority().desired()));
         cluster.backups().last().ifPresent(last -> node.set("LastBackup", Codec.JSON.tree(last)));
         node.put("RootRotationInProgress", cluster.authority().rotation().isPresent());
         Cluster.Addressing addressing = cluster.addressing();

@@ -1,8 +1,8 @@
 package io.panal.core.api;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -44,19 +44,19 @@ public sealed interface ApiResult {
     /// The leader must carry out a command. [#outcome] converts its answer to a response.
     ///
     /// @param done creates the response after the command is committed
-    record Submit(Command command, Function<Answer.Done, Answered> done) implements ApiResult {
+    record Submit(Command command, Function<Response.Done, Answered> done) implements ApiResult {
         /// Converts a command's answer to a response. This is the only place that does so.
-        public Answered outcome(Answer answer) {
-            return switch (answer) {
-                case Answer.Done committed -> done.apply(committed);
-                case Answer.Missing(String why) -> Answered.refused(404, why);
-                case Answer.Conflict(String why) -> Answered.refused(409, why);
-                case Answer.NameTaken(String why) -> Answered.refused(409, why);
-                case Answer.Denied(String why) -> Answered.refused(403, why);
-                case Answer.Refused(String why) -> Answered.refused(400, why);
-                case Answer.OutOfSequence(String why) -> Answered.refused(500, why);
-                case Answer.Unsupported(String why) -> Answered.refused(501, why);
-                case Answer.Unavailable(String why) -> Answered.refused(500, why);
+        public Answered outcome(Response response) {
+            return switch (response) {
+                case Response.Done committed -> done.apply(committed);
+                case Response.Missing(String reason) -> Answered.refused(404, reason);
+                case Response.Conflict(String reason) -> Answered.refused(409, reason);
+                case Response.NameTaken(String reason) -> Answered.refused(409, reason);
+                case Response.Denied(String reason) -> Answered.refused(403, reason);
+                case Response.Refused(String reason) -> Answered.refused(400, reason);
+                case Response.OutOfSequence(String reason) -> Answered.refused(500, reason);
+                case Response.Unsupported(String reason) -> Answered.refused(501, reason);
+                case Response.Unavailable(String reason) -> Answered.refused(500, reason);
             };
         }
     }

@@ -1,6 +1,6 @@
 package io.panal.core.api;
 
-import io.panal.core.access.Sight;
+import io.panal.core.access.Visibility;
 import io.panal.core.model.Stored;
 import io.panal.core.store.View;
 import java.util.Optional;
@@ -16,10 +16,10 @@ record Ask(
         Standing.Manager standing,
         Supplier<String> freshName,
         KeyMaker keys,
-        Optional<Sight> sight) {
+        Optional<Visibility> visibility) {
     /// Spares a long list the work for objects that the gate would drop.
     boolean sees(Stored<?> object) {
-        return sight.isEmpty() || sight.get().sees(object);
+        return visibility.isEmpty() || visibility.get().sees(object);
     }
 
     Query query() {

@@ -73,21 +73,21 @@ public record ChangedFields(String object, String stack, List<String> fields) {
         return new ChangedFields(name, Stacks.of(labels), List.of());
     }
 
-    private static ChangedFields between(Optional<?> former, Object next) {
+    private static ChangedFields between(Optional<?> previous, Object next) {
         List<String> fields = new ArrayList<>();
-        former.ifPresent(old -> compare("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
+        previous.ifPresent(old -> compare("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
         return new ChangedFields("", "", fields);
     }
 
-    private static void compare(String path, JsonNode former, JsonNode next, List<String> fields) {
-        if (former.equals(next)) {
+    private static void compare(String path, JsonNode previous, JsonNode next, List<String> fields) {
+        if (previous.equals(next)) {
             return;
         }
-        if ((former.isObject() || next.isObject()) && !MAPS.matcher(path).matches()) {
-            Stream.concat(former.propertyNames().stream(), next.propertyNames().stream())
+        if ((previous.isObject() || next.isObject()) && !MAPS.matcher(path).matches()) {
+            Stream.concat(previous.propertyNames().stream(), next.propertyNames().stream())
                     .distinct()
                     .forEach(name -> compare(
-                            path.isEmpty() ? name : path + "." + name, former.path(name), next.path(name), fields));
+                            path.isEmpty() ? name : path + "." + name, previous.path(name), next.path(name), fields));
         } else {
             fields.add(path);
         }

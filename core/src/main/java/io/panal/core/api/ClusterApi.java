@@ -1,7 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.access.Operation;
-import io.panal.core.access.Sight;
+import io.panal.core.access.Visibility;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
@@ -41,8 +41,8 @@ public final class ClusterApi {
         return handle(request, view, standing, Optional.empty());
     }
 
-    /// @param sight the visibility of a user who is no administrator
-    public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Sight> sight) {
+    /// @param visibility the visibility of a user who is no administrator
+    public ApiResult handle(ApiRequest request, View view, Standing standing, Optional<Visibility> visibility) {
         String asked = request.method() + " " + request.path();
         Optional<Operation> operation = SERVED.stream()
                 .filter(served -> served.match(asked).isPresent())
@@ -58,9 +58,9 @@ public final class ClusterApi {
             return answered(
                     operation.get(),
                     operation.get().match(asked).orElseThrow(),
-                    new Ask(request, view, manager, freshName, keys, sight));
+                    new Ask(request, view, manager, freshName, keys, visibility));
         } catch (ApiRefusal refusal) {
-            return refusal.answer();
+            return refusal.response();
         } catch (Codec.Malformed malformed) {
             return Answered.refused(400, String.valueOf(malformed.getMessage()));
         }
@@ -81,7 +81,7 @@ public final class ClusterApi {
             case NODE_INSPECT -> Answered.json(200, ApiJson.node(Lookup.node(view, name), ask.standing()));
             case NODE_UPDATE -> NodeCalls.update(ask, name);
             case NODE_REMOVE -> NodeCalls.remove(ask, name);
-            case REBALANCE_BEGIN -> withoutAnswer(new Command.RebalanceServices(RebalanceCalls.named(ask)));
+            case REBALANCE_BEGIN -> withoutResponse(new Command.RebalanceServices(RebalanceCalls.named(ask)));
             case REBALANCE_PLAN -> RebalanceCalls.proposal(ask);
             case REBALANCE_LIST -> RebalanceCalls.list(ask);
             case USER_LIST -> UserCalls.list(ask);
@@ -103,18 +103,20 @@ public final class ClusterApi {
             case SECRET_INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(view, name)));
             case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
             case SECRET_REMOVE ->
-                withoutAnswer(new Command.RemoveSecret(Lookup.secret(view, name).id()));
+                withoutResponse(
+                        new Command.RemoveSecret(Lookup.secret(view, name).id()));
             case CONFIG_LIST -> SecretCalls.configs(ask);
             case CONFIG_CREATE -> SecretCalls.createConfig(ask);
             case CONFIG_INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(view, name)));
             case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
             case CONFIG_REMOVE ->
-                withoutAnswer(new Command.RemoveConfig(Lookup.config(view, name).id()));
+                withoutResponse(
+                        new Command.RemoveConfig(Lookup.config(view, name).id()));
             case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
             case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
             case NETWORK_INSPECT -> Answered.json(200, ApiJson.network(Lookup.network(view, name)));
             case NETWORK_REMOVE ->
-                withoutAnswer(
+                withoutResponse(
                         new Command.RemoveNetwork(Lookup.network(view, name).id()));
             case VOLUME_LIST -> PinnedVolumeCalls.list(view);
             case VOLUME_INSPECT -> PinnedVolumeCalls.inspect(view, name);
@@ -145,7 +147,7 @@ public final class ClusterApi {
         };
     }
 
-    private static ApiResult withoutAnswer(Command command) {
+    private static ApiResult withoutResponse(Command command) {
         return new ApiResult.Submit(command, _ -> Answered.empty(204));
     }
 }

@@ -38,12 +38,12 @@ public final class ClusterEvents {
     /// @return the events, in the order of the changes
     public static List<ClusterEvent> of(View before, Batch batch) {
         List<ClusterEvent> events = new ArrayList<>();
-        Map<String, Stored<?>> former = new TreeMap<>();
+        Map<String, Stored<?>> previous = new TreeMap<>();
         for (Change change : batch.changes()) {
             switch (change) {
                 case Change.Put(Task _) -> {}
                 case Change.Put(Stored<?> object) -> {
-                    Optional<Stored<?>> old = put(former, before, object);
+                    Optional<Stored<?>> old = put(previous, before, object);
                     told(object, old)
                             .ifPresent(attributes -> events.add(new ClusterEvent(
                                     Kind.of(object).name(),
@@ -54,7 +54,7 @@ public final class ClusterEvents {
                                     Stacks.of(object, before))));
                 }
                 case Change.Delete(String kind, String id) -> {
-                    Optional<Stored<?>> old = take(former, before, Kind.of(kind), id);
+                    Optional<Stored<?>> old = take(previous, before, Kind.of(kind), id);
                     old.filter(object -> !(object instanceof Network network && network.departing()))
                             .flatMap(object -> told(object, Optional.empty()))
                             .ifPresent(attributes -> events.add(new ClusterEvent(
@@ -109,15 +109,15 @@ public final class ClusterEvents {
         return isRemoved ? "remove" : old.isPresent() ? "update" : "create";
     }
 
-    private static Optional<Stored<?>> put(Map<String, Stored<?>> former, View before, Stored<?> object) {
+    private static Optional<Stored<?>> put(Map<String, Stored<?>> previous, View before, Stored<?> object) {
         Kind<?> kind = Kind.of(object);
-        Optional<Stored<?>> old = take(former, before, kind, object.id().value());
-        former.put(kind.name() + "/" + object.id(), object);
+        Optional<Stored<?>> old = take(previous, before, kind, object.id().value());
+        previous.put(kind.name() + "/" + object.id(), object);
         return old;
     }
 
-    private static Optional<Stored<?>> take(Map<String, Stored<?>> former, View before, Kind<?> kind, String id) {
-        Stored<?> changed = former.remove(kind.name() + "/" + id);
+    private static Optional<Stored<?>> take(Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
+        Stored<?> changed = previous.remove(kind.name() + "/" + id);
         return changed != null ? Optional.of(changed) : find(before, kind, id);
     }
 
@@ -134,14 +134,15 @@ public final class ClusterEvents {
             }
             case Node node -> {
                 told.put("name", node.hostname());
-                old.ifPresent(former -> compare(told, (Node) former, node));
+                old.ifPresent(previous -> compare(told, (Node) previous, node));
             }
             case Service service -> {
                 told.put("name", service.spec().name());
-                old.ifPresent(former -> compare(told, (Service) former, service));
+                old.ifPresent(previous -> compare(told, (Service) previous, service));
             }
             case Network network -> {
-                if (old.filter(former -> isUnchanged((Network) former, network)).isPresent()) {
+                if (old.filter(previous -> isUnchanged((Network) previous, network))
+                        .isPresent()) {
                     return Optional.empty();
                 }
                 told.put("name", network.spec().name());

@@ -52,7 +52,8 @@ public final class ClusterNetworkCalls {
                 || !view.tasksIn(network.id()).isEmpty()
                 || !view.guestsIn(network.id()).isEmpty()
                 || view.servicesIn(network).stream()
-                        .anyMatch(service -> Attachments.wantedBy(service, view).contains(network.id()));
+                        .anyMatch(
+                                service -> Attachments.desiredBy(service, view).contains(network.id()));
     }
 
     /// Whether the filter `dangling` allows a network that is unused, or in use.
@@ -119,7 +120,7 @@ public final class ClusterNetworkCalls {
     static ApiResult create(Ask ask) {
         Shape.Fitted body = Bodies.fitted(ask.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
-        if (!isForSwarm(tree) && ask.sight().isEmpty()) {
+        if (!isForSwarm(tree) && ask.visibility().isEmpty()) {
             return ask.notMine();
         }
         Network.NetworkSpec spec = Bodies.bind(tree, Network.NetworkSpec.class);

@@ -65,8 +65,8 @@ public final class ExternalCas {
     static Cluster.ClusterSpec settled(
             Cluster cluster, Cluster.ClusterSpec spec, Optional<Cluster.Rotation> rotation, KeyMaker keys) {
         Cluster.Authority next = rotation.map(cluster.authority()::rotating).orElse(cluster.authority());
-        List<ExternalCa> former = cluster.spec().caConfig().externalCas();
-        List<ExternalCa> externals = matched(spec.caConfig().externalCas(), former, next);
+        List<ExternalCa> previous = cluster.spec().caConfig().externalCas();
+        List<ExternalCa> externals = matched(spec.caConfig().externalCas(), previous, next);
         List<String> urls = ExternalCa.urls(externals, next.signingRoot());
         if (urls.isEmpty() && !next.hasSigningKey()) {
             throw noSigner();
@@ -74,7 +74,7 @@ public final class ExternalCas {
         if (!urls.isEmpty()) {
             checkExpiry(cluster.spec(), spec);
             boolean losesKey = rotation.isPresent() && !next.hasSigningKey();
-            if (losesKey || !urls.equals(ExternalCa.urls(former, next.signingRoot()))) {
+            if (losesKey || !urls.equals(ExternalCa.urls(previous, next.signingRoot()))) {
                 keys.tryOut(next, externals);
             }
         }
@@ -88,13 +88,13 @@ public final class ExternalCas {
 
     /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
     private static List<ExternalCa> matched(
-            List<ExternalCa> asked, List<ExternalCa> former, Cluster.Authority authority) {
+            List<ExternalCa> asked, List<ExternalCa> previous, Cluster.Authority authority) {
         var matched = new ArrayList<ExternalCa>();
         for (ExternalCa external : asked) {
             Optional<String> root = Stream.of(authority.signingRoot(), authority.caCertificate())
                     .filter(known -> external.caCert().isEmpty() || isSame(external.caCert(), known))
                     .findFirst();
-            if (root.isEmpty() && !former.contains(external)) {
+            if (root.isEmpty() && !previous.contains(external)) {
                 throw ApiRefusal.invalid(
                         "the cacert of the external CA %s is not the swarm's root: to change the root, run docker swarm ca --rotate --ca-cert FILE --external-ca ..."
                                 .formatted(external.url()));
@@ -104,8 +104,8 @@ public final class ExternalCas {
         return matched;
     }
 
-    private static void checkExpiry(Cluster.ClusterSpec former, Cluster.ClusterSpec next) {
-        if (!next.caConfig().nodeCertExpiry().equals(former.caConfig().nodeCertExpiry())) {
+    private static void checkExpiry(Cluster.ClusterSpec previous, Cluster.ClusterSpec next) {
+        if (!next.caConfig().nodeCertExpiry().equals(previous.caConfig().nodeCertExpiry())) {
             throw ApiRefusal.invalid(
                     "the external CA decides when certificates expire: set the expiry in its signing profile instead of --cert-expiry");
         }

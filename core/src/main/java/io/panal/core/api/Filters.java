@@ -47,7 +47,7 @@ public record Filters(Map<String, List<String>> values) {
         }
         Map<String, List<String>> values = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : parsed(text).properties()) {
-            values.put(entry.getKey(), wanted(entry.getValue()));
+            values.put(entry.getKey(), requested(entry.getValue()));
         }
         return new Filters(values);
     }
@@ -63,23 +63,23 @@ public record Filters(Map<String, List<String>> values) {
         return parsed;
     }
 
-    private static boolean isFlagsOrList(JsonNode wanted) {
-        return wanted.isNull()
-                || (wanted.isObject() && wanted.valueStream().allMatch(JsonNode::isBoolean))
-                || (wanted.isArray() && wanted.valueStream().allMatch(JsonNode::isString));
+    private static boolean isFlagsOrList(JsonNode requested) {
+        return requested.isNull()
+                || (requested.isObject() && requested.valueStream().allMatch(JsonNode::isBoolean))
+                || (requested.isArray() && requested.valueStream().allMatch(JsonNode::isString));
     }
 
-    private static List<String> wanted(JsonNode node) {
-        List<String> wanted = new ArrayList<>();
+    private static List<String> requested(JsonNode node) {
+        List<String> requested = new ArrayList<>();
         if (node.isArray()) {
-            node.forEach(value -> wanted.add(value.asString()));
+            node.forEach(value -> requested.add(value.asString()));
         }
         for (Map.Entry<String, JsonNode> entry : node.properties()) {
             if (entry.getValue().asBoolean()) {
-                wanted.add(entry.getKey());
+                requested.add(entry.getKey());
             }
         }
-        return wanted;
+        return requested;
     }
 
     /// The values of a key; none if the key is missing.
@@ -112,7 +112,8 @@ public record Filters(Map<String, List<String>> values) {
     /// Whether one of the key's values, a regular expression, matches a part of `text`. An invalid expression is
     /// compared as plain text.
     public boolean pattern(String key, String text) {
-        return all(key).isEmpty() || all(key).stream().anyMatch(wanted -> wanted.equals(text) || isFound(wanted, text));
+        return all(key).isEmpty()
+                || all(key).stream().anyMatch(requested -> requested.equals(text) || isFound(requested, text));
     }
 
     private static boolean isFound(String pattern, String text) {
@@ -125,11 +126,11 @@ public record Filters(Map<String, List<String>> values) {
 
     /// Whether the labels contain all of the key's values, `name` or `name=value`.
     public boolean labels(String key, Map<String, String> labels) {
-        return all(key).stream().allMatch(wanted -> {
-            int equals = wanted.indexOf('=');
-            String name = equals < 0 ? wanted : wanted.substring(0, equals);
+        return all(key).stream().allMatch(requested -> {
+            int equals = requested.indexOf('=');
+            String name = equals < 0 ? requested : requested.substring(0, equals);
             return labels.containsKey(name)
-                    && (equals < 0 || wanted.substring(equals + 1).equals(labels.get(name)));
+                    && (equals < 0 || requested.substring(equals + 1).equals(labels.get(name)));
         });
     }
 }

@@ -48,8 +48,8 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
     private static void overlay(ObjectNode whole, ObjectNode asked) {
         asked.properties().forEach(entry -> {
             JsonNode value = entry.getValue();
-            if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode former) {
-                overlay(former, inner);
+            if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode previous) {
+                overlay(previous, inner);
             } else if (!List.of("null", "0", "false", "\"\"", "[]").contains(value.toString())) {
                 whole.set(entry.getKey(), value);
             }
@@ -60,13 +60,13 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
     public List<Command> commands(View view, Id<Node> self, KeyMaker keys) {
         List<Command> commands = new ArrayList<>();
         Cluster cluster = view.cluster().orElseThrow();
-        Cluster.ClusterSpec wanted = appliedTo(cluster.spec());
-        if (!wanted.equals(cluster.spec())) {
+        Cluster.ClusterSpec desired = appliedTo(cluster.spec());
+        if (!desired.equals(cluster.spec())) {
             var fresh = new Command.FreshKeys(
                     new Cluster.JoinTokens("", ""),
                     Optional.empty(),
                     cluster.unlockKey().or(() -> Optional.of(keys.unlockKey())));
-            commands.add(new Command.UpdateCluster(cluster.meta().version().index(), wanted, fresh));
+            commands.add(new Command.UpdateCluster(cluster.meta().version().index(), desired, fresh));
         }
         Node node = view.nodes().require(self);
         Node.NodeSpec spec = node.spec();

@@ -112,7 +112,7 @@ final class PinnedVolumeCalls {
         for (Mounts.User user : view.mounts().usersOf(volume.name())) {
             Service service = view.services().require(user.service());
             for (Task task : VolumeClaims.pinnedTo(volume.name(), user, view)) {
-                List<Volume> claimed = task.isWanted() ? VolumeClaims.of(task, view) : List.of();
+                List<Volume> claimed = task.isDesired() ? VolumeClaims.of(task, view) : List.of();
                 if (claimed.contains(volume)) {
                     list.addObject()
                             .put("ID", task.id().value())

@@ -51,9 +51,9 @@ final class RebalanceCalls {
                         ofService.forEach(move -> moves.add(move(view.services().require(id), move, view))));
         ArrayNode staying = node.putArray("Staying");
         proposal.staying()
-                .forEach((id, why) -> staying.addObject()
+                .forEach((id, reason) -> staying.addObject()
                         .put("Service", view.services().require(id).spec().name())
-                        .put("Reason", why));
+                        .put("Reason", reason));
         return node.put("Partial", proposal.moves().isPartial());
     }
 

@@ -26,7 +26,7 @@ final class RouteCalls {
     static ApiResult renew(String host, View view) {
         return switch (Routes.hosts(view).get(host)) {
             case null -> ApiResult.Answered.refused(404, "no route has the host name " + Printable.line(host, 253));
-            case CertificateSource.None(String why) -> ApiResult.Answered.refused(409, why);
+            case CertificateSource.None(String reason) -> ApiResult.Answered.refused(409, reason);
             case CertificateSource.Own _ ->
                 ApiResult.Answered.refused(
                         409,
@@ -34,7 +34,7 @@ final class RouteCalls {
                                 .formatted(host, Label.HTTPS_CERTIFICATE));
             case CertificateSource.Local _, CertificateSource.Acme _ -> {
                 Certificate present =
-                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host));
+                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.requested(host));
                 yield new ApiResult.Submit(
                         new Command.StoreCertificates(List.of(present.dueAtOnce()), List.of()),
                         _ -> ApiResult.Answered.empty(204));

@@ -4,8 +4,8 @@ import io.panal.core.access.Deployer;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -71,14 +71,14 @@ final class ServiceCalls {
                 resolved(ask, Bodies.fitted(ask.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
         var none = new UnclaimedVolumes();
-        return ask.sight()
-                .map(sight -> new Deployer(sight.user(), ask.view()))
+        return ask.visibility()
+                .map(visibility -> new Deployer(visibility.user(), ask.view()))
                 .flatMap(deployer -> ask.view()
                         .serviceNamed(spec.name())
                         .filter(ask::sees)
                         .map(service -> deployer.ofChange(service, spec, none))
                         .orElseGet(() -> deployer.ofNew(new Id<>(ask.freshName().get()), spec, none)))
-                .map(why -> Answered.refused(403, why))
+                .map(reason -> Answered.refused(403, reason))
                 .orElseGet(() -> Answered.json(200, Map.of()));
     }
 
@@ -129,7 +129,7 @@ final class ServiceCalls {
         Service service = Lookup.service(ask.view(), name);
         ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
-        List<String> warnings = warnings(body, spec, service.spec().wantedNetworks());
+        List<String> warnings = warnings(body, spec, service.spec().desiredNetworks());
         return new Submit(
                 new Command.UpdateService(
                                 service.id(),
@@ -161,7 +161,7 @@ final class ServiceCalls {
     ///     still take updates
     private static List<String> warnings(Shape.Fitted body, ServiceSpec spec, List<TaskSpec.NetworkTarget> stored) {
         List<String> warnings = new ArrayList<>(body.warnings());
-        for (TaskSpec.NetworkTarget target : spec.wantedNetworks()) {
+        for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
             if (stored.stream().anyMatch(known -> known.driverOpts().equals(target.driverOpts()))) {
                 OptionKeys.ATTACHMENT.refusal(target.driverOpts()).ifPresent(warnings::add);
             } else {
@@ -171,7 +171,7 @@ final class ServiceCalls {
         return warnings;
     }
 
-    private static List<String> joined(List<String> warnings, Answer.Done done) {
+    private static List<String> joined(List<String> warnings, Response.Done done) {
         return Stream.concat(warnings.stream(), done.warnings().stream()).toList();
     }
 

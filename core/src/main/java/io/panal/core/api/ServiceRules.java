@@ -134,8 +134,8 @@ public final class ServiceRules {
         }
     }
 
-    private static ApiRefusal unknown(String why) {
-        return new ApiRefusal(500, "Unknown", why);
+    private static ApiRefusal unknown(String reason) {
+        return new ApiRefusal(500, "Unknown", reason);
     }
 
     private static void checkContainer(ContainerSpec container) {

@@ -60,9 +60,9 @@ final class Shape {
             return new Place(isOfHost() ? struct : structOf(record), below(name), isUnsigned, warnings);
         }
 
-        void warn(String name, String why) {
+        void warn(String name, String reason) {
             if (warnings.size() < WARNINGS_MAX) {
-                warnings.add(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)) + IGNORED + why + ".");
+                warnings.add(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)) + IGNORED + reason + ".");
             }
         }
 
@@ -80,8 +80,8 @@ final class Shape {
             return path.isEmpty() ? name : path + "." + name;
         }
 
-        ApiRefusal refused(String found, Type wanted) {
-            String type = goType(wanted, unsigned);
+        ApiRefusal refused(String found, Type expected) {
+            String type = goType(expected, unsigned);
             String place = path.isEmpty()
                     ? "Go value"
                     : "Go struct field %s.%s".formatted(struct.replaceFirst("^.*\\.", ""), path);
@@ -266,9 +266,9 @@ final class Shape {
         return key;
     }
 
-    private static void require(boolean fits, JsonNode tree, Type wanted, Place place) {
+    private static void require(boolean fits, JsonNode tree, Type expected, Place place) {
         if (!fits) {
-            throw place.refused(kind(tree), wanted);
+            throw place.refused(kind(tree), expected);
         }
     }
 

@@ -17,8 +17,8 @@ public sealed interface Standing {
 
     /// A node that cannot read the files of its membership.
     ///
-    /// @param why names the file and the repair, for the user
-    record Unusable(String why) implements Standing {}
+    /// @param reason names the file and the repair, for the user
+    record Unusable(String reason) implements Standing {}
 
     /// A manager.
     ///
@@ -37,7 +37,7 @@ public sealed interface Standing {
             case Locked _ ->
                 Optional.of("Swarm is encrypted and needs to be unlocked before it can be used. "
                         + "Please use \"docker swarm unlock\" to unlock it.");
-            case Unusable(String why) -> Optional.of(why);
+            case Unusable(String reason) -> Optional.of(reason);
             case Manager _ -> Optional.empty();
         };
     }

@@ -83,9 +83,9 @@ final class SwarmCalls {
     private static void merge(ObjectNode whole, ObjectNode changes) {
         changes.properties().forEach(entry -> {
             if (entry.getValue() instanceof ObjectNode inner
-                    && whole.path(entry.getKey()) instanceof ObjectNode former
+                    && whole.path(entry.getKey()) instanceof ObjectNode previous
                     && !entry.getKey().equals("Labels")) {
-                merge(former, inner);
+                merge(previous, inner);
             } else if (!entry.getValue().isNull()) {
                 whole.set(entry.getKey(), entry.getValue());
             }

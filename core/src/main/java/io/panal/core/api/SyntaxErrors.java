@@ -152,9 +152,9 @@ public final class SyntaxErrors {
         return at < text.length() && characters.indexOf(text.charAt(at)) >= 0;
     }
 
-    private void expect(char wanted, String context) {
+    private void expect(char expected, String context) {
         char c = next();
-        if (c != wanted) {
+        if (c != expected) {
             throw wrong(c, context);
         }
     }

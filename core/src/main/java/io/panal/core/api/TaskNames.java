@@ -77,10 +77,10 @@ public final class TaskNames {
         return claiming.size() == 1 ? best(claiming, _ -> true) : Optional.empty();
     }
 
-    private static Optional<Found> best(Collection<Task> tasks, Predicate<Task> wanted) {
+    private static Optional<Found> best(Collection<Task> tasks, Predicate<Task> matches) {
         return tasks.stream()
                 .filter(task -> task.nodeId().isPresent() && container(task).isPresent())
-                .filter(wanted)
+                .filter(matches)
                 .max(BEST)
                 .map(task -> new Found(task, container(task).orElseThrow()));
     }

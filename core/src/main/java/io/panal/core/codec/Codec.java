@@ -240,8 +240,9 @@ public final class Codec {
         } catch (UnrecognizedPropertyException unknown) {
             throw new Malformed("\"%s\" is unknown".formatted(unknown.getPropertyName()), unknown);
         } catch (ValueInstantiationException refused) {
-            String why = refused.getCause() instanceof IllegalArgumentException invalid ? invalid.getMessage() : null;
-            throw new Malformed(why == null ? refused.getOriginalMessage() : why, refused);
+            String reason =
+                    refused.getCause() instanceof IllegalArgumentException invalid ? invalid.getMessage() : null;
+            throw new Malformed(reason == null ? refused.getOriginalMessage() : reason, refused);
         } catch (MismatchedInputException other) {
             throw new Malformed("%s has a value of the wrong type".formatted(place(other)), other);
         } catch (JacksonException malformed) {

@@ -75,8 +75,8 @@ public record PackedFiles(List<Entry> entries) {
                 && seen.get(entry.path().substring(0, Math.max(0, slash))) == Kind.DIRECTORY;
     }
 
-    private static IllegalArgumentException damaged(String why) {
-        return new IllegalArgumentException("the packed files of a config or secret are damaged: " + why);
+    private static IllegalArgumentException damaged(String reason) {
+        return new IllegalArgumentException("the packed files of a config or secret are damaged: " + reason);
     }
 
     public static boolean isPacked(byte[] content) {

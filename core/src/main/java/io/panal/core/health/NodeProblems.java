@@ -102,23 +102,23 @@ final class NodeProblems {
         String name = node.hostname();
         String cure = hasFullDisk(node) ? "free its disk; it then goes on by itself" : "run `panal doctor` on " + name;
         if (lacksVote(node, seen)) {
-            String why = node.waitsFor().isEmpty()
+            String reason = node.waitsFor().isEmpty()
                     ? "it does not answer the leader at "
                             + node.managerAddress().orElse("")
                     : node.waitsFor();
             return Optional.of(Condition.critical(
                     Kind.NODES,
-                    "manager %s %s not vote: %s".formatted(name, saysWhy(node) ? "runs, but does" : "does", why),
+                    "manager %s %s not vote: %s".formatted(name, givesReason(node) ? "runs, but does" : "does", reason),
                     cure));
         }
         if (!node.waitsFor().isEmpty()
-                && (saysWhy(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
+                && (givesReason(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
             return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
         }
         return Optional.empty();
     }
 
-    private static boolean saysWhy(Node node) {
+    private static boolean givesReason(Node node) {
         return node.membership()
                 .report()
                 .filter(report -> !report.problem().isEmpty())
@@ -129,7 +129,7 @@ final class NodeProblems {
         return node.membership().hasVote()
                 && !node.membership().reachable()
                 && (node.isDown()
-                        || saysWhy(node)
+                        || givesReason(node)
                         || !node.conditions().isEmpty()
                         || seen.hasLasted(node.meta().updatedAt(), RESTART));
     }

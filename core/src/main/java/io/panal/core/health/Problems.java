@@ -124,14 +124,14 @@ public final class Problems {
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
             boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();
             route.trouble(seen.now())
-                    .ifPresent(why -> found.add(Problem.of(
+                    .ifPresent(reason -> found.add(Problem.of(
                             object,
                             new Condition(
                                     Kind.ROUTES,
                                     "certificate/" + name,
                                     isServed ? Severity.WARNING : Severity.CRITICAL,
                                     seen.dated(service.meta().updatedAt()),
-                                    "%s (service %s): %s".formatted(name, route.service(), why),
+                                    "%s (service %s): %s".formatted(name, route.service(), reason),
                                     cure))));
             Optional.ofNullable(closedPorts.get(route.name()))
                     .ifPresent(closed -> found.add(Problem.of(object, closed)));

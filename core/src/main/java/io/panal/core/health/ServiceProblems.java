@@ -85,11 +85,11 @@ final class ServiceProblems {
     }
 
     private Optional<Problem> ofSlot(Service service, List<Task> slot) {
-        slot.sort(Comparator.comparing(Task::isWanted)
+        slot.sort(Comparator.comparing(Task::isDesired)
                 .thenComparing(task -> task.meta().createdAt())
                 .reversed());
         Task head = slot.getFirst();
-        if (!head.isWanted()) {
+        if (!head.isDesired()) {
             return givenUp(service, head);
         }
         if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
@@ -206,7 +206,7 @@ final class ServiceProblems {
         Task head = slot.getFirst();
         TaskStatus status = head.status();
         boolean awaitsPredecessor = slot.stream()
-                .anyMatch(task -> !task.isWanted()
+                .anyMatch(task -> !task.isDesired()
                         && !task.isEnded()
                         && task.isAssigned()
                         && nodeOf(task)
@@ -307,7 +307,7 @@ final class ServiceProblems {
     /// Also finds the tasks of a service that was removed.
     private Optional<Problem> unstopped(Node node) {
         return view.tasksOn(node.id()).stream()
-                .filter(task -> !task.isWanted() && task.status().state() == TaskState.RUNNING && !node.isDown())
+                .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
                 .filter(task -> {
                     Duration allowed = STOP.plus(view.revisionOf(task)
                             .spec()

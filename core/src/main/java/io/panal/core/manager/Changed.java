@@ -54,10 +54,10 @@ final class Changed {
                     collector.add(object, after);
                 }
                 case Change.Delete(String kind, String id) ->
-                    before.find(kind, id).ifPresent(former -> {
-                        collector.add(former, before);
-                        collector.everyNode |= former instanceof Node;
-                        if (former instanceof Volume volume) {
+                    before.find(kind, id).ifPresent(previous -> {
+                        collector.add(previous, before);
+                        collector.everyNode |= previous instanceof Node;
+                        if (previous instanceof Volume volume) {
                             cameOrWent.add(volume);
                         }
                     });
@@ -72,9 +72,9 @@ final class Changed {
     }
 
     private static void formerly(Stored<?> object, View before, Collector collector) {
-        before.find(Kind.of(object).name(), object.id().value()).ifPresent(former -> {
-            collector.add(former, before);
-            collector.compare(former, object);
+        before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
+            collector.add(previous, before);
+            collector.compare(previous, object);
         });
     }
 
@@ -156,22 +156,22 @@ final class Changed {
             view.ingress().ifPresent(ingress -> in(ingress.id()).services().add(service.id()));
         }
 
-        void moved(Optional<Task> former, Task next, View view) {
-            if (former.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
+        void moved(Optional<Task> previous, Task next, View view) {
+            if (previous.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
                 endpointsOf(next);
             } else {
-                former.ifPresent(known -> add(known, view));
+                previous.ifPresent(known -> add(known, view));
                 add(next, view);
             }
         }
 
         /// Most changes are a node's own reports of a task's progress. They change its order only if its
         /// hooks depend on which task ran first.
-        private static boolean hasSameOrder(Task former, Task next, View view) {
-            return former.isAssigned()
-                    && former.desiredState() == next.desiredState()
+        private static boolean hasSameOrder(Task previous, Task next, View view) {
+            return previous.isAssigned()
+                    && previous.desiredState() == next.desiredState()
                     && next.isLive()
-                    && former.networksAttachments().equals(next.networksAttachments())
+                    && previous.networksAttachments().equals(next.networksAttachments())
                     && view.revisionOf(next).extensions().isEmpty();
         }
 
@@ -181,8 +181,8 @@ final class Changed {
         }
 
         /// All nodes must learn when a node's addresses change or it stops being a manager.
-        void compare(Stored<?> former, Stored<?> next) {
-            if (former instanceof Node one && next instanceof Node other) {
+        void compare(Stored<?> previous, Stored<?> next) {
+            if (previous instanceof Node one && next instanceof Node other) {
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
                         || !one.senderAddresses().equals(other.senderAddresses());
             }

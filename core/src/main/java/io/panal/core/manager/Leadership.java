@@ -4,9 +4,9 @@ import io.panal.core.SteadyTime;
 import io.panal.core.manager.ManagerEvent.Asked;
 import io.panal.core.manager.ManagerEvent.Committed;
 import io.panal.core.manager.ManagerEvent.Led;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Control;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
@@ -37,14 +37,14 @@ import java.util.Optional;
 /// If it is unknown whether a batch was committed, the leader makes no decisions until it has committed an empty
 /// batch. The state after the empty batch shows what happened to the first one.
 final class Leadership {
-    private record Waiting(Asked asked, Answer answer) {
+    private record Waiting(Asked asked, Response response) {
         long request() {
             return asked.request();
         }
     }
 
     /// @param changes the proposed batch; `view` is still the state before it
-    private record Underway(long number, Batch changes, List<Waiting> answers) {}
+    private record Underway(long number, Batch changes, List<Waiting> responses) {}
 
     private final long term;
     private final Limits limits;
@@ -138,7 +138,7 @@ final class Leadership {
         if (requests.size() >= limits.waitingRequests()) {
             effects.add(new ManagerEffect.Reply(
                     asked.request(),
-                    new Answer.Unavailable("%d requests are already waiting: try again".formatted(requests.size()))));
+                    new Response.Unavailable("%d requests are already waiting: try again".formatted(requests.size()))));
             return;
         }
         requests.add(asked);
@@ -168,7 +168,7 @@ final class Leadership {
             dispatcher.changed(Changed.by(done.get().changes(), view, event.view()), event.view());
         }
         view = event.view();
-        reply(done.get().answers(), effects);
+        reply(done.get().responses(), effects);
     }
 
     void connected(Id<Node> node, String session, long generation, Instant now) {
@@ -190,9 +190,9 @@ final class Leadership {
     }
 
     /// @param parting the answer to requests that may or may not have been carried out
-    void abandoned(long batch, Answer parting, Instant now, List<ManagerEffect> effects) {
+    void abandoned(long batch, Response parting, Instant now, List<ManagerEffect> effects) {
         finished(batch).ifPresent(lost -> {
-            lost.answers().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting)));
+            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting)));
             dispatcher.takeAgain();
             overdue = Instant.EPOCH;
             batchChanges = Math.max(1, batchChanges / 2);
@@ -204,38 +204,38 @@ final class Leadership {
     /// batch contains only the request that is too large.
     void tooLarge(long batch, Instant now, List<ManagerEffect> effects) {
         if (batchChanges == 1) {
-            if (underway.filter(
-                            known -> known.number() == batch && known.answers().isEmpty())
+            if (underway.filter(known ->
+                            known.number() == batch && known.responses().isEmpty())
                     .isPresent()) {
                 dispatcher.refuseTaken();
             }
-            abandoned(batch, Answers.TOO_LARGE, now, effects);
+            abandoned(batch, Responses.TOO_LARGE, now, effects);
             return;
         }
         finished(batch).ifPresent(refused -> {
-            refused.answers().reversed().forEach(waiting -> requests.addFirst(waiting.asked()));
+            refused.responses().reversed().forEach(waiting -> requests.addFirst(waiting.asked()));
             dispatcher.takeAgain();
             overdue = Instant.EPOCH;
-            batchChanges = refused.answers().isEmpty() ? batchChanges / 2 : 1;
+            batchChanges = refused.responses().isEmpty() ? batchChanges / 2 : 1;
             beginAnew();
         });
     }
 
-    private void reply(List<Waiting> answers, List<ManagerEffect> effects) {
-        for (Waiting waiting : answers) {
-            Answer answer = switch (waiting.answer()) {
-                case Answer.Done(String id, long _, List<String> warnings) ->
-                    new Answer.Done(id, view.version(), warnings);
-                case Answer other -> other;
+    private void reply(List<Waiting> responses, List<ManagerEffect> effects) {
+        for (Waiting waiting : responses) {
+            Response response = switch (waiting.response()) {
+                case Response.Done(String id, long _, List<String> warnings) ->
+                    new Response.Done(id, view.version(), warnings);
+                case Response other -> other;
             };
-            effects.add(new ManagerEffect.Reply(waiting.request(), answer));
+            effects.add(new ManagerEffect.Reply(waiting.request(), response));
         }
     }
 
     /// Answers all waiting requests, because this node no longer leads.
-    void end(Answer parting, List<ManagerEffect> effects) {
+    void end(Response parting, List<ManagerEffect> effects) {
         underway.ifPresent(batch ->
-                batch.answers().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting))));
+                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting))));
         requests.forEach(asked -> effects.add(new ManagerEffect.Reply(asked.request(), parting)));
     }
 
@@ -268,29 +268,29 @@ final class Leadership {
 
     private void turn(Instant now, List<ManagerEffect> effects) {
         Turn turn = new Turn(view, new Moment(now, time.jumps(), time.ahead()), names, limits.batching(batchChanges));
-        List<Waiting> answers = new ArrayList<>();
+        List<Waiting> responses = new ArrayList<>();
         while (!requests.isEmpty() && !turn.isFull()) {
             Asked asked = requests.remove();
-            Answer answer = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
-            if (answer instanceof Answer.Done) {
-                answers.add(new Waiting(asked, answer));
+            Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
+            if (response instanceof Response.Done) {
+                responses.add(new Waiting(asked, response));
             } else {
-                effects.add(new ManagerEffect.Reply(asked.request(), answer));
+                effects.add(new ManagerEffect.Reply(asked.request(), response));
             }
         }
         scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
         overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
-            reply(answers, effects);
+            reply(responses, effects);
         } else {
-            propose(turn.draft().batch(), answers, effects);
+            propose(turn.draft().batch(), responses, effects);
         }
     }
 
-    private void propose(Batch batch, List<Waiting> answers, List<ManagerEffect> effects) {
+    private void propose(Batch batch, List<Waiting> responses, List<ManagerEffect> effects) {
         batches++;
-        underway = Optional.of(new Underway(batches, batch, answers));
+        underway = Optional.of(new Underway(batches, batch, responses));
         effects.add(new ManagerEffect.Propose(term, batches, batch));
     }
 

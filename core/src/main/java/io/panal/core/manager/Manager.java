@@ -16,8 +16,8 @@ import io.panal.core.manager.ManagerEvent.SessionClosed;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.ManagerEvent.TooLarge;
 import io.panal.core.manager.ManagerEvent.Woken;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -50,12 +50,12 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         List<ManagerEffect> effects = new ArrayList<>();
         switch (event) {
             case Led led -> {
-                stepDown(Answers.NO_LEADER, effects);
+                stepDown(Responses.NO_LEADER, effects);
                 leadership = Optional.of(new Leadership(led, limits, now, new Leadership.Inherited(batches, members)));
             }
-            case Deposed _ -> stepDown(Answers.NO_LEADER, effects);
+            case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
-                leadership.ifPresent(term -> term.abandoned(batch, Answers.NO_LEADER, now, effects));
+                leadership.ifPresent(term -> term.abandoned(batch, Responses.NO_LEADER, now, effects));
             case TooLarge(long batch) -> leadership.ifPresent(term -> term.tooLarge(batch, now, effects));
             case ManagerEvent.OfMembers news ->
                 members.hear(news, leadership.map(term -> term.time(now)).orElse(now));
@@ -95,7 +95,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         }
     }
 
-    private void stepDown(Answer parting, List<ManagerEffect> effects) {
+    private void stepDown(Response parting, List<ManagerEffect> effects) {
         leadership.ifPresent(term -> {
             term.end(parting, effects);
             batches = term.batches();
@@ -106,7 +106,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private void ask(Asked asked, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
                 term -> term.asked(asked, effects),
-                () -> effects.add(new ManagerEffect.Reply(asked.request(), Answers.NO_LEADER)));
+                () -> effects.add(new ManagerEffect.Reply(asked.request(), Responses.NO_LEADER)));
     }
 
     @Override

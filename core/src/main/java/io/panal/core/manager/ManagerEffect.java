@@ -1,7 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.agent.Assignments;
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -16,13 +16,13 @@ public sealed interface ManagerEffect {
     /// `TooLarge` with the batch's number. There is only one such effect at a time.
     record Propose(long term, long batch, Batch changes) implements ManagerEffect {}
 
-    record Reply(long request, Answer answer) implements ManagerEffect {}
+    record Reply(long request, Response response) implements ManagerEffect {}
 
     /// Send a node all its orders.
     record Assign(Id<Node> node, String session, Assignments assignments) implements ManagerEffect {}
 
     /// End the session of a node that is unknown, removed or silent.
-    record EndSession(Id<Node> node, String session, String why) implements ManagerEffect {}
+    record EndSession(Id<Node> node, String session, String reason) implements ManagerEffect {}
 
     /// Work on the log's members, one at a time. A `MembersSeen` and then a `ChangeEnded` answer each change.
     sealed interface OfMembers extends ManagerEffect {}

@@ -39,7 +39,7 @@ public sealed interface ManagerEvent {
     record Committed(long batch, View view) implements ManagerEvent {}
 
     /// The batch may or may not be committed, because this node may have lost the lead.
-    record Abandoned(long batch, String why) implements ManagerEvent {}
+    record Abandoned(long batch, String reason) implements ManagerEvent {}
 
     /// The batch is not committed, because it is larger than the log allows.
     record TooLarge(long batch) implements ManagerEvent {}

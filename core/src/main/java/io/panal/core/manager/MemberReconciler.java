@@ -144,13 +144,13 @@ final class MemberReconciler {
     /// The next member to remove: silent ones first, the leader last.
     private Optional<Id<Node>> leaver(View view, Id<Node> self) {
         return voters.members().keySet().stream()
-                .filter(node -> !isWanted(node, view) || isReplaced(node, view))
+                .filter(node -> !isDesired(node, view) || isReplaced(node, view))
                 .filter(node -> Voters.isMajority(voters.answering(), voters.without(node)))
                 .min(Comparator.<Id<Node>, Boolean>comparing(voters.answering()::contains)
                         .thenComparing(self::equals));
     }
 
-    private static boolean isWanted(Id<Node> node, View view) {
+    private static boolean isDesired(Id<Node> node, View view) {
         return view.nodes().find(node).filter(Node::isManager).isPresent();
     }
 
@@ -175,7 +175,7 @@ final class MemberReconciler {
         }
         return node.equals(self)
                 ? others.stream()
-                        .filter(other -> answered.get().contains(other) && isWanted(other, view))
+                        .filter(other -> answered.get().contains(other) && isDesired(other, view))
                         .findFirst()
                         .map(ManagerEffect.HandOver::new)
                 : Optional.of(new ManagerEffect.RemoveMember(node));

@@ -86,7 +86,7 @@ final class Retries {
     }
 
     private void askForAddress(Id<Revision> revision) {
-        if (view.lastUnaddressed(revision).filter(allocator::answersOtherwise).isPresent()) {
+        if (view.lastUnaddressed(revision).filter(allocator::respondsOtherwise).isPresent()) {
             due.add(revision);
         }
     }
@@ -94,7 +94,7 @@ final class Retries {
     private void askAllNodes(Id<Revision> revision) {
         if (!due.contains(revision)
                 && view.lastUnplaced(revision)
-                        .filter(task -> Scheduler.answersOtherwise(task, view))
+                        .filter(task -> Scheduler.respondsOtherwise(task, view))
                         .isPresent()) {
             due.add(revision);
         }

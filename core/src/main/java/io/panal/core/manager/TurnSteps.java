@@ -136,18 +136,18 @@ final class TurnSteps {
     private static void wake(Change change, View before, View after, Agenda agenda) {
         switch (change) {
             case Change.Put(Volume volume) -> {
-                Optional<Volume> former = before.volumes().find(volume.id());
+                Optional<Volume> previous = before.volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
-                if (former.filter(old ->
+                if (previous.filter(old ->
                                 old.owner().equals(volume.owner()) && phase(old).equals(phase(volume)))
                         .isEmpty()) {
-                    former.ifPresent(old -> wake(old, after, agenda));
+                    previous.ifPresent(old -> wake(old, after, agenda));
                     wake(volume, after, agenda);
                 }
             }
             case Change.Put(Stored<?> object) -> wake(object, after, agenda);
             case Change.Delete(String kind, String id) ->
-                before.find(kind, id).ifPresent(former -> wake(former, before, agenda));
+                before.find(kind, id).ifPresent(previous -> wake(previous, before, agenda));
         }
     }
 

@@ -77,10 +77,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     public record StreamEnded(Id<Node> node) implements Event {}
 
     /// The result of [ProbeLeader].
-    public record LeaderProbed(Id<Node> node, Answer answer) implements Event {}
+    public record LeaderProbed(Id<Node> node, Response response) implements Event {}
 
     /// How a host answers a connection attempt to its managers' port.
-    public enum Answer {
+    public enum Response {
         /// A process accepted the connection.
         LISTENS,
         /// The host's kernel refused the connection.
@@ -93,7 +93,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     public record VoteAsked(Id<Node> by) implements Event {}
 
     /// Another member asks whether this member would vote for it. The Raft engine gets the question after
-    /// [AnswerPreVotes].
+    /// [RespondToPreVotes].
     public record PreVoteAsked(Id<Node> by) implements Event {}
 
     /// Another member announces its start, as every member does.
@@ -114,7 +114,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     public record Forget(Id<Node> leader) implements Effect {}
 
     /// Pass all waiting pre-votes to the Raft engine, after the effects before this one.
-    public record AnswerPreVotes() implements Effect {}
+    public record RespondToPreVotes() implements Effect {}
 
     /// Ask for pre-votes, and stand for election if a majority grants them. Does nothing if there is a leader.
     public record StartElection() implements Effect {}
@@ -171,7 +171,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         List<Effect> effects = new ArrayList<>(handle(event, now));
         if (isAsked && suspicion.filter(Suspicion::isUndecided).isEmpty()) {
             isAsked = false;
-            effects.add(new AnswerPreVotes());
+            effects.add(new RespondToPreVotes());
         }
         return effects;
     }
@@ -181,7 +181,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             case Seen news -> see(news, now);
             case StreamBegan(Id<Node> node) -> trust(node);
             case StreamEnded(Id<Node> node) -> isFollowed(node) ? suspect(node, now) : List.of();
-            case LeaderProbed(Id<Node> node, Answer answer) -> heard(node, answer, now);
+            case LeaderProbed(Id<Node> node, Response response) -> heard(node, response, now);
             case VoteAsked(Id<Node> by) -> {
                 standBack(by, now);
                 yield List.of();
@@ -257,18 +257,18 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new Look());
     }
 
-    private List<Effect> heard(Id<Node> node, Answer answer, Instant now) {
+    private List<Effect> heard(Id<Node> node, Response response, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isEmpty()) {
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (answer == Answer.REFUSES || (answer == Answer.SILENT && doubt.silent() + 1 >= PROBES)) {
+        if (response == Response.REFUSES || (response == Response.SILENT && doubt.silent() + 1 >= PROBES)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(vacant(Optional.of(node), now));
             return List.of(new Forget(node), new Look());
         }
         // If a process listens, the leader is alive, or is just closing its connections one after the other.
-        suspicion = Optional.of(answer == Answer.SILENT ? doubt.unanswered(now) : doubt.answered(now));
+        suspicion = Optional.of(response == Response.SILENT ? doubt.unanswered(now) : doubt.answered(now));
         return List.of();
     }
 

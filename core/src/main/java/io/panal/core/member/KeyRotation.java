@@ -41,17 +41,17 @@ public final class KeyRotation {
         return known >= newest;
     }
 
-    /// @param wanted the purpose for which the newest key should have been created; 0 for no change
+    /// @param desired the purpose for which the newest key should have been created; 0 for no change
     /// @return empty if there is nothing to do, or if a member has not learnt the newest key yet
-    public static Optional<Step> next(Keys keys, long wanted) {
+    public static Optional<Step> next(Keys keys, long desired) {
         if (keys.newest() != keys.used()) {
             return keys.knownToAll() ? Optional.of(new Step.Use(keys.newest())) : Optional.empty();
         }
         if (keys.settled() != keys.used()) {
             return Optional.of(new Step.Settle(keys.used()));
         }
-        return wanted == 0 || keys.purpose() == wanted
+        return desired == 0 || keys.purpose() == desired
                 ? Optional.empty()
-                : Optional.of(new Step.Know(keys.newest() + 1, wanted));
+                : Optional.of(new Step.Know(keys.newest() + 1, desired));
     }
 }

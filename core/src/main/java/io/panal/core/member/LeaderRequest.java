@@ -1,10 +1,10 @@
 package io.panal.core.member;
 
 import io.panal.core.Actor;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,15 +25,15 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     private final Instant deadline;
     private boolean isRepeated;
     /// An answer that waits until this manager's view contains the change.
-    private Optional<Answer> kept = Optional.empty();
-    private long wanted;
+    private Optional<Response> kept = Optional.empty();
+    private long desired;
 
     public sealed interface Event {}
 
     public record Begun() implements Event {}
 
-    /// The leader's answer to the command; [Answers#NO_LEADER] if it stopped leading in the meantime.
-    public record Answered(Answer answer) implements Event {}
+    /// The leader's answer to the command; [Responses#NO_LEADER] if it stopped leading in the meantime.
+    public record Answered(Response response) implements Event {}
 
     /// The leader was still leading when it answered, and its state contains every change that was acknowledged
     /// before the question.
@@ -51,9 +51,9 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
 
     /// This manager has halted, as when its disk is full.
     ///
-    /// @param why the reason for the user
+    /// @param reason the reason for the user
     /// @param alone whether it is the only manager; its state is then the newest
-    public record Halted(String why, boolean alone) implements Event {}
+    public record Halted(String reason, boolean alone) implements Event {}
 
     /// The view that [AwaitView] asked for has arrived, or the deadline has passed.
     ///
@@ -75,7 +75,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     public record AwaitLeader(Instant until) implements Effect {}
 
     /// The request has ended. If it only asked for the state, `Done` means that this manager's view is new enough.
-    public record End(Answer answer) implements Effect {}
+    public record End(Response response) implements Effect {}
 
     private LeaderRequest(Optional<Command> command, Instant deadline) {
         this.command = command;
@@ -106,55 +106,55 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     private Effect next(Event event, Instant now) {
         return switch (event) {
             case Begun _ -> new Ask(command);
-            case Answered(Answer answer) -> answer.equals(Answers.NO_LEADER) ? lost(now) : answered(answer);
+            case Answered(Response response) -> response.equals(Responses.NO_LEADER) ? lost(now) : answered(response);
             case Confirmed(long version) -> awaitView(version);
             case NotLed(boolean isLeaderKnown) -> awaitLeader(isLeaderKnown, now);
             case Lost _ -> lost(now);
-            case Halted(String why, boolean isAlone) ->
-                new End(isAlone && command.isEmpty() ? done(0) : new Answer.Unavailable(why));
+            case Halted(String reason, boolean isAlone) ->
+                new End(isAlone && command.isEmpty() ? done(0) : new Response.Unavailable(reason));
             case Viewed(View view) -> viewed(view);
             case Waited _ -> deadline.isAfter(now) ? new Ask(kept.isPresent() ? Optional.empty() : command) : over();
         };
     }
 
-    private Effect answered(Answer answer) {
+    private Effect answered(Response response) {
         if (isRepeated) {
-            kept = Optional.of(answer);
+            kept = Optional.of(response);
             return new Ask(Optional.empty());
         }
-        if (answer instanceof Answer.Done done) {
-            kept = Optional.of(answer);
+        if (response instanceof Response.Done done) {
+            kept = Optional.of(response);
             return awaitView(done.version());
         }
-        return new End(answer);
+        return new End(response);
     }
 
     private Effect awaitView(long version) {
-        wanted = version;
+        desired = version;
         return new AwaitView(version, deadline);
     }
 
     private Effect viewed(View view) {
-        if (kept.isEmpty() && view.version() < wanted) {
+        if (kept.isEmpty() && view.version() < desired) {
             return over();
         }
-        Answer answer = kept.orElseGet(() -> done(view.version()));
+        Response response = kept.orElseGet(() -> done(view.version()));
         if (!isRepeated || command.isEmpty()) {
-            return new End(answer);
+            return new End(response);
         }
-        Answer settled = Repetition.settled(command.get(), answer, view);
-        return new End(view.version() < wanted ? doneOrUnknown(settled) : settled);
+        Response settled = Repetition.settled(command.get(), response, view);
+        return new End(view.version() < desired ? doneOrUnknown(settled) : settled);
     }
 
     /// Without the newest state, the refusal of a repeated command says nothing about its first attempt.
-    private static Answer doneOrUnknown(Answer answer) {
-        return answer instanceof Answer.Done ? answer : Repetition.UNKNOWN;
+    private static Response doneOrUnknown(Response response) {
+        return response instanceof Response.Done ? response : Repetition.UNKNOWN;
     }
 
     private Effect lost(Instant now) {
         if (command.isPresent() && kept.isEmpty()) {
             if (!Repetition.isHarmless(command.get())) {
-                return new End(Answers.NO_LEADER);
+                return new End(Responses.NO_LEADER);
             }
             isRepeated = true;
         }
@@ -170,10 +170,10 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     }
 
     private Effect over() {
-        return new End(kept.map(LeaderRequest::doneOrUnknown).orElse(Answers.NO_LEADER));
+        return new End(kept.map(LeaderRequest::doneOrUnknown).orElse(Responses.NO_LEADER));
     }
 
-    private static Answer done(long version) {
-        return new Answer.Done("", version, List.of());
+    private static Response done(long version) {
+        return new Response.Done("", version, List.of());
     }
 }

@@ -122,7 +122,7 @@ public final class LogAdmission {
     /// Processes a known member's answer.
     public void hear(Said said, Instant now) {
         heardAt = now;
-        if (heard.filter(former -> former.index() >= said.index()).isEmpty()) {
+        if (heard.filter(previous -> previous.index() >= said.index()).isEmpty()) {
             heard = Optional.of(said);
         }
     }

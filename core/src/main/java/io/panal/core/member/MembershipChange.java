@@ -25,7 +25,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     private final Id<Node> node;
     private Instant deadline = Instant.MAX;
     /// The node's memberships at the first look, which must end. The node may have joined again since then.
-    private Optional<List<MemberId>> former = Optional.empty();
+    private Optional<List<MemberId>> previous = Optional.empty();
 
     public sealed interface Event {}
 
@@ -42,7 +42,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     /// @param leader the present leader, if known
     public record NotLeader(Optional<Id<Node>> leader) implements Event {}
 
-    public record Failed(String why) implements Event {}
+    public record Failed(String reason) implements Event {}
 
     /// The joining node must first learn the newest data key, see [KeyRotation#mayJoin].
     public record KeyMissing() implements Event {}
@@ -56,7 +56,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     public record Look() implements Effect {}
 
     /// Ask the Raft engine to replace the present members, if they are still the same.
-    public record Replace(List<MemberId> present, List<MemberId> wanted) implements Effect {}
+    public record Replace(List<MemberId> present, List<MemberId> desired) implements Effect {}
 
     public record Pause(Duration duration) implements Effect {}
 
@@ -102,8 +102,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     private Effect next(List<MemberId> members) {
         List<MemberId> ofNode =
                 members.stream().filter(member -> member.node().equals(node)).toList();
-        List<MemberId> going = former.orElse(ofNode);
-        former = Optional.of(going);
+        List<MemberId> going = previous.orElse(ofNode);
+        previous = Optional.of(going);
         if (joiner.map(ofNode::contains).orElse(Collections.disjoint(ofNode, going))) {
             return new End(new Done());
         }
@@ -111,10 +111,10 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
             return new End(new Failed("the node has joined again since"));
         }
         // Removes an earlier membership first, because the log can undo only one change at a time.
-        List<MemberId> wanted = ofNode.isEmpty()
+        List<MemberId> desired = ofNode.isEmpty()
                 ? Stream.concat(members.stream(), joiner.stream()).toList()
                 : members.stream().filter(member -> !going.contains(member)).toList();
         // A log without members could never have a leader again.
-        return wanted.isEmpty() ? new End(new Failed("it is the log's last member")) : new Replace(members, wanted);
+        return desired.isEmpty() ? new End(new Failed("it is the log's last member")) : new Replace(members, desired);
     }
 }

@@ -165,9 +165,9 @@ public final class NodeReconciler {
             // No manager accepts it, whether it has expired or comes from a clock that was ahead.
             return keys.canIssue() ? Step.ISSUE_CERTIFICATE : Wait.TOKEN;
         }
-        Node.Role wanted = wantedRole();
-        if (wanted != keys.role() || keys.isOutdated()) {
-            return wanted == Node.Role.MANAGER ? Step.GET_MANAGER_CERTIFICATE : Step.GET_WORKER_CERTIFICATE;
+        Node.Role desired = desiredRole();
+        if (desired != keys.role() || keys.isOutdated()) {
+            return desired == Node.Role.MANAGER ? Step.GET_MANAGER_CERTIFICATE : Step.GET_WORKER_CERTIFICATE;
         }
         if (keys.hasOldRoots()) {
             return Step.TRUST_ROOTS;
@@ -178,7 +178,7 @@ public final class NodeReconciler {
     }
 
     /// A worker's certificate would silence the log.
-    private Node.Role wantedRole() {
+    private Node.Role desiredRole() {
         if (wantsVote()) {
             return Node.Role.MANAGER;
         }

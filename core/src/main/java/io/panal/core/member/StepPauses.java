@@ -15,7 +15,7 @@ public final class StepPauses {
     /// Most failures end sooner, and are not worth a write to the swarm's state.
     private static final Duration LASTING = Duration.ofSeconds(3);
 
-    private record Failure(String why, Instant since) {}
+    private record Failure(String reason, Instant since) {}
 
     private final Map<Step, Instant> pauses = new EnumMap<>(Step.class);
     private final Map<Step, Failure> failures = new EnumMap<>(Step.class);
@@ -42,17 +42,17 @@ public final class StepPauses {
     }
 
     /// @return whether the reason is new
-    public boolean failed(Step step, String why, Instant now) {
+    public boolean failed(Step step, String reason, Instant now) {
         pauses.put(step, now.plus(step.pause(true)));
-        Failure former = failures.get(step);
-        failures.put(step, new Failure(why, former == null ? now : former.since()));
-        return former == null || !former.why().equals(why);
+        Failure previous = failures.get(step);
+        failures.put(step, new Failure(reason, previous == null ? now : previous.since()));
+        return previous == null || !previous.reason().equals(reason);
     }
 
     /// Why a step keeps failing, for a user; empty if it does not.
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(LASTING).isAfter(now))
-                .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.aim(), failure.why()));
+                .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.aim(), failure.reason()));
     }
 }

@@ -54,7 +54,7 @@ public record Certificate(
     /// @param isCounted whether the authority counts them against its limits
     public record Failure(String source, String why, int count, boolean isCounted, Instant retryAt) {}
 
-    public static Certificate wanted(String host) {
+    public static Certificate requested(String host) {
         return new Certificate(new Id<>(host), Meta.UNSTAMPED, Optional.empty(), Optional.empty(), Optional.empty());
     }
 

@@ -131,7 +131,7 @@ public record Cluster(
         }
 
         /// What the nodes' certificates should show: the present root, and the issuer that signs now.
-        public Node.TlsInfo wanted() {
+        public Node.TlsInfo desired() {
             Node.TlsInfo signer = rotation.map(Rotation::tlsInfo).orElse(tlsInfo);
             return new Node.TlsInfo(tlsInfo.trustRoot(), signer.certIssuerSubject(), signer.certIssuerPublicKey());
         }

@@ -64,13 +64,13 @@ public record Node(
 
     /// Adds what the node reported when it joined.
     public Node arrived(Arrival arrival) {
-        NodeSpec wanted = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
+        NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr, status.reason());
         return new Node(
                 id,
                 meta,
-                wanted,
+                desired,
                 Optional.of(arrival.description()),
                 known,
                 managerAddress,

@@ -20,8 +20,8 @@ public record Rebalance(Instant startedAt, List<Move> moves, boolean isUnderWay,
         return new Rebalance(now, moves, true, "");
     }
 
-    public Rebalance ended(String why) {
-        return new Rebalance(startedAt, moves, false, why);
+    public Rebalance ended(String reason) {
+        return new Rebalance(startedAt, moves, false, reason);
     }
 
     /// Whether a task was created since the start.

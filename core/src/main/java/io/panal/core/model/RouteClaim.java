@@ -27,8 +27,8 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
         routers = List.copyOf(routers);
     }
 
-    public RouteClaim refused(String why) {
-        return new RouteClaim(List.of(), isOfTraefik, why, routers);
+    public RouteClaim refused(String reason) {
+        return new RouteClaim(List.of(), isOfTraefik, reason, routers);
     }
 
     /// What counts of it in a swarm with these settings.

@@ -20,7 +20,7 @@ public enum RouteLink {
             case IS_CALLED ->
                 Stream.concat(
                         Stream.of(spec.name()),
-                        spec.wantedNetworks().stream().flatMap(target -> target.aliases().stream()));
+                        spec.desiredNetworks().stream().flatMap(target -> target.aliases().stream()));
             case COVERS ->
                 spec.routeClaim().routers().stream()
                         .flatMap(router -> router.routes().stream())

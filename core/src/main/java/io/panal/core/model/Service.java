@@ -69,35 +69,35 @@ public record Service(
     }
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
-    public Service reverted(ServiceSpec former, Id<Revision> formerRevision, UpdateStatus status) {
+    public Service reverted(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
         return new Service(
                 id,
                 meta,
-                withPresentCount(former),
-                formerRevision,
+                withPresentCount(previous),
+                previousRevision,
                 Optional.of(spec),
                 endpoint,
                 Optional.of(status),
                 jobStatus,
                 rebalance,
                 deployment,
-                scalingUnder(former));
+                scalingUnder(previous));
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
-    public Service rolledBack(ServiceSpec former, Id<Revision> formerRevision, UpdateStatus status) {
+    public Service rolledBack(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
         return new Service(
                 id,
                 meta,
-                withPresentCount(former),
-                formerRevision,
+                withPresentCount(previous),
+                previousRevision,
                 Optional.empty(),
                 endpoint,
                 Optional.of(status),
                 jobStatus,
                 rebalance,
                 deployment,
-                scalingUnder(former));
+                scalingUnder(previous));
     }
 
     private ServiceSpec withPresentCount(ServiceSpec next) {

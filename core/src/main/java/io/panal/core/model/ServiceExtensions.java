@@ -57,7 +57,7 @@ public record ServiceExtensions(
         if (!hooks.equals(Hooks.NONE)) {
             labels.put(Label.HOOKS.key(), text(hooks));
         }
-        schedule.ifPresent(wanted -> labels.put(Label.SCHEDULE.key(), text(wanted)));
+        schedule.ifPresent(desired -> labels.put(Label.SCHEDULE.key(), text(desired)));
         if (!host.equals(HostWishes.NONE)) {
             labels.put(Label.HOST.key(), text(host));
         }

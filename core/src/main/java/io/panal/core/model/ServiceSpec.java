@@ -34,7 +34,7 @@ public record ServiceSpec(
     }
 
     /// The service's networks. Newer clients send them in the task template, older ones next to it.
-    public List<TaskSpec.NetworkTarget> wantedNetworks() {
+    public List<TaskSpec.NetworkTarget> desiredNetworks() {
         return taskTemplate.networks().isEmpty() ? networks : taskTemplate.networks();
     }
 

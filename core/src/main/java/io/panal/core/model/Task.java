@@ -163,7 +163,7 @@ public record Task(
     }
 
     /// @throws IllegalStateException if the desired state would go back
-    public Task wanted(TaskState desired) {
+    public Task withDesiredState(TaskState desired) {
         if (desired.compareTo(desiredState) < 0) {
             throw new IllegalStateException("task %s is wanted %s, not %s".formatted(id, desiredState, desired));
         }
@@ -205,7 +205,7 @@ public record Task(
     }
 
     /// Whether the leader wants the task to run, or to complete if it belongs to a job.
-    public boolean isWanted() {
+    public boolean isDesired() {
         return desiredState.compareTo(TaskState.COMPLETE) <= 0;
     }
 
@@ -225,12 +225,12 @@ public record Task(
 
     /// Whether its addresses are free: the task ended, or the leader stopped it before a node had it.
     public boolean isReleased() {
-        return isEnded() || (!isWanted() && !isAssigned());
+        return isEnded() || (!isDesired() && !isAssigned());
     }
 
     /// Whether the task is running or will run.
     public boolean isLive() {
-        return isWanted() && !isEnded();
+        return isDesired() && !isEnded();
     }
 
     /// Replaces the task's copies of ids by equal shared objects, to save memory.

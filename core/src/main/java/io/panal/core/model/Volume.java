@@ -42,7 +42,7 @@ public record Volume(
             String hostname,
             long epoch,
             String arrival,
-            List<Former> former,
+            List<PreviousOwner> former,
             boolean isRestored) {
         public Home {
             former = List.copyOf(former);
@@ -51,9 +51,10 @@ public record Volume(
         /// The next epoch. The present owner becomes a former one.
         Home next(Optional<Node> owner, String transfer, boolean isMoved) {
             Optional<Id<Node>> at = owner.map(Node::id);
-            List<Former> all = Stream.concat(
-                            former.stream().map(holder -> new Former(holder.node(), holder.isMoved() && isMoved)),
-                            node.stream().map(holder -> new Former(holder, isMoved)))
+            List<PreviousOwner> all = Stream.concat(
+                            former.stream()
+                                    .map(holder -> new PreviousOwner(holder.node(), holder.isMoved() && isMoved)),
+                            node.stream().map(holder -> new PreviousOwner(holder, isMoved)))
                     .filter(holder -> !at.equals(Optional.of(holder.node())))
                     .toList();
             return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all, false);
@@ -61,7 +62,7 @@ public record Volume(
     }
 
     /// @param isMoved whether a checked copy took over all its data, so that the node may delete its own later
-    public record Former(Id<Node> node, boolean isMoved) {}
+    public record PreviousOwner(Id<Node> node, boolean isMoved) {}
 
     /// @param sizeBytes the size of its files when they were last measured
     /// @param notice what the owner still waits for; empty if nothing
@@ -308,7 +309,7 @@ public record Volume(
     public List<Id<Node>> nodes() {
         return Stream.of(
                         owner().stream(),
-                        home.former().stream().map(Former::node),
+                        home.former().stream().map(PreviousOwner::node),
                         transfer().stream().map(Transfer::target))
                 .flatMap(each -> each)
                 .distinct()
@@ -366,7 +367,7 @@ public record Volume(
 
     /// A former owner has set its copy aside, or is no longer in the swarm.
     public Volume releasedBy(Id<Node> node) {
-        List<Former> rest = home.former().stream()
+        List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
                 .toList();
         return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));

@@ -64,9 +64,9 @@ public record VolumeUse(
 
     /// Says which volumes a service now mounts at another path. Each sentence continues "service NAME ...".
     ///
-    /// @param former the volumes' names by their paths in the container
-    public static List<String> displaced(Map<String, String> former, Map<String, String> next) {
-        return former.entrySet().stream()
+    /// @param previous the volumes' names by their paths in the container
+    public static List<String> displaced(Map<String, String> previous, Map<String, String> next) {
+        return previous.entrySet().stream()
                 .filter(was -> !was.getValue().isEmpty()
                         && next.containsValue(was.getValue())
                         && !was.getValue().equals(next.get(was.getKey())))
@@ -77,10 +77,10 @@ public record VolumeUse(
 
     /// Says which volumes get other driver options in vain. Each sentence continues "service NAME ...".
     ///
-    /// @param former the options by the volumes' names
+    /// @param previous the options by the volumes' names
     public static List<String> reconfigured(
-            Map<String, Map<String, String>> former, Map<String, Map<String, String>> next) {
-        return former.entrySet().stream()
+            Map<String, Map<String, String>> previous, Map<String, Map<String, String>> next) {
+        return previous.entrySet().stream()
                 .filter(was -> !was.getKey().isEmpty()
                         && !next.getOrDefault(was.getKey(), was.getValue()).equals(was.getValue()))
                 .map(was ->

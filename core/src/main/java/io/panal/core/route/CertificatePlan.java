@@ -43,23 +43,23 @@ public record CertificatePlan(
     private static final Duration LONGEST_COUNTED_WAIT = Duration.ofHours(6);
     private static final int REASON_CHARACTERS_MAX = 400;
 
-    /// @param present the certificate as it is stored, or [Certificate#wanted]
+    /// @param present the certificate as it is stored, or [Certificate#requested]
     public record Job(Certificate present, CertificateSource source) {
         /// The record after a failed attempt. Each failure in a row doubles the wait.
         ///
         /// @param isCounted whether the authority has refused
         /// @param earliest the time that the authority names for the next attempt
-        public Certificate failed(String why, boolean isCounted, Instant now, Optional<Instant> earliest) {
-            Optional<Certificate.Failure> former = present.failure()
+        public Certificate failed(String reason, boolean isCounted, Instant now, Optional<Instant> earliest) {
+            Optional<Certificate.Failure> previous = present.failure()
                     .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
-            int count = former.map(Certificate.Failure::count).orElse(0) + 1;
+            int count = previous.map(Certificate.Failure::count).orElse(0) + 1;
             Duration wait = (isCounted ? FIRST_COUNTED_WAIT : FIRST_WAIT).multipliedBy(1L << Math.min(count - 1, 20));
             Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? LONGEST_COUNTED_WAIT : LONGEST_WAIT)));
             return present.failed(new Certificate.Failure(
                     source.key(),
-                    Printable.line(why, REASON_CHARACTERS_MAX),
+                    Printable.line(reason, REASON_CHARACTERS_MAX),
                     count,
-                    isCounted || former.filter(Certificate.Failure::isCounted).isPresent(),
+                    isCounted || previous.filter(Certificate.Failure::isCounted).isPresent(),
                     earliest.filter(retryAt::isBefore).orElse(retryAt)));
         }
 
@@ -102,7 +102,7 @@ public record CertificatePlan(
         hosts.forEach((host, source) -> {
             if (!(source instanceof CertificateSource.None)) {
                 var job = new Job(
-                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host)), source);
+                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.requested(host)), source);
                 Optional<Instant> askAt =
                         job.issued().flatMap(issued -> issued.renewal().askAt());
                 if (isDue(job.obtainAt(now), now, times)) {

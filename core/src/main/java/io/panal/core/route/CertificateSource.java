@@ -16,8 +16,8 @@ public sealed interface CertificateSource {
 
     record Acme(String directory) implements CertificateSource {}
 
-    /// @param why says what to do
-    record None(String why) implements CertificateSource {}
+    /// @param reason says what to do
+    record None(String reason) implements CertificateSource {}
 
     /// The source as a [Certificate] stores it.
     default String key() {

@@ -210,11 +210,11 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
     /// networks.
     Optional<String> authService(String name, ServiceSpec asker) {
         List<ServiceSpec> called = services.apply(RouteLink.IS_CALLED, name);
-        List<String> networks = asker.wantedNetworks().stream()
+        List<String> networks = asker.desiredNetworks().stream()
                 .map(TaskSpec.NetworkTarget::target)
                 .toList();
         List<String> near = called.stream()
-                .filter(other -> other.wantedNetworks().stream()
+                .filter(other -> other.desiredNetworks().stream()
                         .anyMatch(target -> networks.contains(target.target())
                                 && target.aliases().contains(name)))
                 .map(ServiceSpec::name)

@@ -67,7 +67,7 @@ public record RouteStatus(
                 var job = new CertificatePlan.Job(
                         view.certificates()
                                 .find(new Id<>(route.host()))
-                                .orElseGet(() -> Certificate.wanted(route.host())),
+                                .orElseGet(() -> Certificate.requested(route.host())),
                         Objects.requireNonNull(hosts.get(route.host())));
                 RouteStatus status = of(route, service, ready, job);
                 all.add(closedByAuth(route, claim, view)
@@ -79,8 +79,8 @@ public record RouteStatus(
         return all;
     }
 
-    private RouteStatus withProblem(String why) {
-        return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, why, asleep);
+    private RouteStatus withProblem(String reason) {
+        return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, reason, asleep);
     }
 
     private static Optional<String> closedByAuth(Route route, RouteClaim claim, View view) {
@@ -97,7 +97,7 @@ public record RouteStatus(
     private static long ready(Service service, View view) {
         Optional<Id<Network>> ingress = view.ingress().map(Network::id);
         return view.tasksOf(service.id()).stream()
-                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
                 .filter(task -> task.networksAttachments().stream()
                         .anyMatch(attachment -> ingress.equals(Optional.of(attachment.network()))))
                 .count();
@@ -116,8 +116,8 @@ public record RouteStatus(
                 issued.map(Certificate.Issued::issuer).orElse(""),
                 issued.map(Certificate.Issued::end),
                 job.source() instanceof CertificateSource.Own,
-                job.source() instanceof CertificateSource.None(String why)
-                        ? why
+                job.source() instanceof CertificateSource.None(String reason)
+                        ? reason
                         : failure.map(last -> "%s (next attempt at %s)"
                                         .formatted(last.why(), last.retryAt().truncatedTo(ChronoUnit.SECONDS)))
                                 .orElse(""),

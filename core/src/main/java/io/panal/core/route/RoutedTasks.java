@@ -40,7 +40,7 @@ public final class RoutedTasks {
         return wantsTasks
                 && (isUpdating
                         || view.tasksOf(service.id()).stream()
-                                .filter(task -> !task.isWanted()
+                                .filter(task -> !task.isDesired()
                                         || OWN_ENDS.contains(task.status().state()))
                                 .max(Comparator.comparing(task -> task.meta().createdAt()))
                                 .filter(task -> !OWN_ENDS.contains(task.status().state()))
@@ -51,7 +51,7 @@ public final class RoutedTasks {
     /// former port.
     ///
     /// @return those routes as they were; empty for any other task
-    public static List<Route> formerRoutes(Service service, Task task, View view) {
+    public static List<Route> previousRoutes(Service service, Task task, View view) {
         if (task.origin().revision().equals(service.revision())
                 || container(task.origin().revision(), view).equals(container(service.revision(), view))) {
             return List.of();
@@ -59,9 +59,9 @@ public final class RoutedTasks {
         List<Route> routes = Routes.of(service.spec(), view);
         return service.previousSpec().stream()
                 .flatMap(spec -> Routes.of(spec, view).stream())
-                .filter(former -> routes.stream()
-                        .anyMatch(route -> route.name().equals(former.name()) && route.port() != former.port()))
-                .map(former -> former.withRules(List.of()))
+                .filter(previous -> routes.stream()
+                        .anyMatch(route -> route.name().equals(previous.name()) && route.port() != previous.port()))
+                .map(previous -> previous.withRules(List.of()))
                 .toList();
     }
 

@@ -146,8 +146,8 @@ public final class Cron {
     public static final class Malformed extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        Malformed(String why) {
-            super(why);
+        Malformed(String reason) {
+            super(reason);
         }
     }
 }

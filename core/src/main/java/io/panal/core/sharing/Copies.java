@@ -21,7 +21,7 @@ final class Copies {
     private final Set<Id<Node>> asked = new TreeSet<>();
 
     private Instant timeout = Instant.EPOCH;
-    private Instant lastWanted = Instant.EPOCH;
+    private Instant lastRequested = Instant.EPOCH;
 
     void asked(Id<Node> node, Instant until) {
         asked.add(node);
@@ -53,11 +53,11 @@ final class Copies {
         return !asked.isEmpty() && now.isBefore(timeout);
     }
 
-    void wanted(Instant now) {
-        lastWanted = now;
+    void requested(Instant now) {
+        lastRequested = now;
     }
 
-    Instant lastWanted() {
-        return lastWanted;
+    Instant lastRequested() {
+        return lastRequested;
     }
 }

@@ -51,7 +51,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     private final Map<Id<Node>, Member> members = new TreeMap<>();
     private final Map<String, Copies> images = new TreeMap<>();
     /// The waiting demands, in the order of the requests.
-    private final Map<Request, Wanted> waiting = new LinkedHashMap<>();
+    private final Map<Request, Demand> waiting = new LinkedHashMap<>();
 
     private final Map<Request, Transfer> transfers = new TreeMap<>();
     /// The node that stores the images of the swarm's own registry, as last sent to the nodes.
@@ -75,7 +75,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
         }
     }
 
-    private record Wanted(NodeWord.Seeks word, Copies copies, Instant since) {}
+    private record Demand(NodeWord.Seeks word, Copies copies, Instant since) {}
 
     /// A transfer of a piece.
     ///
@@ -110,12 +110,12 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     }
 
     private void settle(View view, List<SharingEffect> effects) {
-        Optional<Id<Node>> wanted =
+        Optional<Id<Node>> requested =
                 view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
-        if (!wanted.equals(keeper) && view.version() >= keeperSince) {
-            keeper = wanted;
+        if (!requested.equals(keeper) && view.version() >= keeperSince) {
+            keeper = requested;
             keeperSince = view.version();
-            members.keySet().forEach(node -> effects.add(tell(node, new LeaderWord.Registry(wanted))));
+            members.keySet().forEach(node -> effects.add(tell(node, new LeaderWord.Registry(requested))));
         }
     }
 
@@ -151,7 +151,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
                         && member(kept).port() > 0
                         && isManager(kept, said.view())
                         && (!isPush || isManager(node, said.view())));
-                effects.addAll(answer(new Request(node, number), isPush ? PUSH : REGISTRY, there, said.view()));
+                effects.addAll(respond(new Request(node, number), isPush ? PUSH : REGISTRY, there, said.view()));
             }
             case NodeWord.Spares(long number, List<String> keys) -> {
                 NavigableSet<String> needed = NeededImages.of(said.view());
@@ -192,7 +192,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
                     .filter(other -> !other.equals(node))
                     .forEach(other -> ask(other, seeks.image(), copies, now, effects));
         }
-        waiting.put(new Request(node, seeks.request()), new Wanted(seeks, copies, now));
+        waiting.put(new Request(node, seeks.request()), new Demand(seeks, copies, now));
     }
 
     private void ask(Id<Node> node, String image, Copies copies, Instant now, List<SharingEffect> effects) {
@@ -220,31 +220,31 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
 
     /// Answers the requests for which there is a source now.
     private void send(View view, Instant now, List<SharingEffect> effects) {
-        for (Map.Entry<Request, Wanted> asked : List.copyOf(waiting.entrySet())) {
+        for (Map.Entry<Request, Demand> asked : List.copyOf(waiting.entrySet())) {
             Request request = asked.getKey();
-            Wanted wanted = asked.getValue();
-            String piece = wanted.word().piece();
-            Copies copies = wanted.copies();
-            copies.wanted(now);
+            Demand requested = asked.getValue();
+            String piece = requested.word().piece();
+            Copies copies = requested.copies();
+            copies.requested(now);
             List<Id<Node>> lenders = copies.holders(piece).stream()
                     .filter(node -> !node.equals(request.node())
-                            && !wanted.word().without().contains(node))
+                            && !requested.word().without().contains(node))
                     .filter(node -> view.nodes().find(node).isPresent())
                     .toList();
             Optional<Id<Node>> lender = lenders.stream()
                     .filter(node -> loans(node) < LOANS_AT_ONCE && loans(node, request.node()) < LOANS_AT_ONCE)
                     .min(Comparator.comparingLong(this::loans));
             boolean isOwnTurn = onTheirWay(piece) < REGISTRY_AT_ONCE
-                    || !now.isBefore(wanted.since().plus(TIMEOUT));
+                    || !now.isBefore(requested.since().plus(TIMEOUT));
             if (lender.isPresent() || (lenders.isEmpty() && !copies.isOpen(now) && isOwnTurn)) {
                 waiting.remove(request);
                 transfers.put(request, new Transfer(piece, lender, now));
-                effects.addAll(answer(request, piece, lender, view));
+                effects.addAll(respond(request, piece, lender, view));
             }
         }
     }
 
-    private List<SharingEffect> answer(Request request, String piece, Optional<Id<Node>> lender, View view) {
+    private List<SharingEffect> respond(Request request, String piece, Optional<Id<Node>> lender, View view) {
         List<SharingEffect> told = new ArrayList<>();
         lender.ifPresent(node -> told.add(tell(node, new LeaderWord.Admits(request.node(), piece))));
         Optional<LeaderWord.Lender> where = lender.map(node -> new LeaderWord.Lender(
@@ -281,8 +281,9 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
 
     private void forget(Instant now) {
         images.entrySet()
-                .removeIf(entry -> !now.isBefore(entry.getValue().lastWanted().plus(REMEMBERED))
+                .removeIf(entry -> !now.isBefore(
+                                entry.getValue().lastRequested().plus(REMEMBERED))
                         && waiting.values().stream()
-                                .noneMatch(wanted -> wanted.word().image().equals(entry.getKey())));
+                                .noneMatch(requested -> requested.word().image().equals(entry.getKey())));
     }
 }

@@ -193,18 +193,18 @@ final class Indexes {
     }
 
     private static boolean isWaiting(Task task) {
-        return task.isWanted() && task.status().state().compareTo(TaskState.ASSIGNED) < 0;
+        return task.isDesired() && task.status().state().compareTo(TaskState.ASSIGNED) < 0;
     }
 
     private static boolean isUnaddressed(Task task) {
         return task.status().state() == TaskState.NEW
-                && task.isWanted()
+                && task.isDesired()
                 && !task.status().err().isEmpty();
     }
 
     private static boolean isUnplaced(Task task) {
         return task.status().state() == TaskState.PENDING
-                && task.isWanted()
+                && task.isDesired()
                 && task.status().is(TaskStatus.Reason.NO_SUITABLE_NODE);
     }
 
@@ -233,7 +233,7 @@ final class Indexes {
 
     /// The networks in the service's spec, by id or name, and those in which it has a virtual address.
     private static List<String> networks(Service service) {
-        Stream<String> named = service.spec().wantedNetworks().stream().map(TaskSpec.NetworkTarget::target);
+        Stream<String> named = service.spec().desiredNetworks().stream().map(TaskSpec.NetworkTarget::target);
         Stream<String> given = service.endpoint().virtualIps().stream()
                 .map(vip -> vip.networkId().value());
         boolean isPublished = !service.spec().ingressPorts().isEmpty()

@@ -48,7 +48,7 @@ final class Keyed<V> {
             if (next.isPresent()) {
                 editor.put(new Entry<>(key, next.get()));
             } else {
-                find(key).ifPresent(former -> editor.remove(new Entry<>(key, former)));
+                find(key).ifPresent(previous -> editor.remove(new Entry<>(key, previous)));
             }
         });
         return new Keyed<>(editor.done());

@@ -57,15 +57,15 @@ public final class Leases implements Derived<Leases> {
     public <T extends Stored<T>> Leases after(List<Move<T>> moves) {
         Leases next = this;
         for (Move<T> move : moves) {
-            next = next.after(move.former(), move.next());
+            next = next.after(move.previous(), move.next());
         }
         return next;
     }
 
-    private Leases after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
-        List<Task.Attachment> before = former.map(Leases::of).orElse(List.of());
+    private Leases after(Optional<? extends Stored<?>> previous, Optional<? extends Stored<?>> next) {
+        List<Task.Attachment> before = previous.map(Leases::of).orElse(List.of());
         List<Task.Attachment> now = next.map(Leases::of).orElse(List.of());
-        if (former.isPresent() && next.isEmpty() && former.get() instanceof Network gone) {
+        if (previous.isPresent() && next.isEmpty() && previous.get() instanceof Network gone) {
             return new Leases(networks.minus(gone.id()));
         }
         if (before.equals(now)) {

@@ -27,8 +27,8 @@ public record Load(
     }
 
     /// @param more 1 if a task is added, -1 if one is removed
-    /// @param wanted change in the number of tasks that should run
-    public Load moved(Reservation reserved, int more, int wanted) {
+    /// @param desired change in the number of tasks that should run
+    public Load moved(Reservation reserved, int more, int desired) {
         PMap<String, Long> things = generic;
         for (var each : reserved.generic().entrySet()) {
             things = counted(things, each.getKey(), more * each.getValue());
@@ -39,7 +39,7 @@ public record Load(
         }
         return new Load(
                 node,
-                tasks + wanted,
+                tasks + desired,
                 nanoCpus + more * reserved.nanoCpus(),
                 memoryBytes + more * reserved.memoryBytes(),
                 things,

@@ -42,15 +42,15 @@ public final class Loads implements Derived<Loads> {
     }
 
     /// A task's share in its node's load.
-    private record Part(Id<Node> node, boolean isWanted) {
+    private record Part(Id<Node> node, boolean isDesired) {
         static Optional<Part> of(Task task) {
             return task.isAssigned() && !task.isEnded()
-                    ? task.nodeId().map(node -> new Part(node, task.isWanted()))
+                    ? task.nodeId().map(node -> new Part(node, task.isDesired()))
                     : Optional.empty();
         }
 
-        int wanted() {
-            return isWanted ? 1 : 0;
+        int desired() {
+            return isDesired ? 1 : 0;
         }
     }
 
@@ -129,7 +129,7 @@ public final class Loads implements Derived<Loads> {
                 case Task task ->
                     next.task(
                             task,
-                            move.former().map(Task.class::cast),
+                            move.previous().map(Task.class::cast),
                             move.next().map(Task.class::cast));
                 case Node node when move.added() > 0 -> next.listed.put(of(node.id()));
                 case Node node when move.added() < 0 -> next.listed.remove(of(node.id()));
@@ -155,10 +155,10 @@ public final class Loads implements Derived<Loads> {
 
         private record Growth(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
-        void task(Task task, Optional<Task> former, Optional<Task> next) {
-            Optional<Part> was = former.flatMap(Part::of);
+        void task(Task task, Optional<Task> previous, Optional<Task> next) {
+            Optional<Part> was = previous.flatMap(Part::of);
             Optional<Part> is = next.flatMap(Part::of);
-            int more = (next.isPresent() ? 1 : 0) - (former.isPresent() ? 1 : 0);
+            int more = (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
             boolean isMoved = !was.equals(is);
             if (!isMoved && more == 0) {
                 return;
@@ -176,8 +176,8 @@ public final class Loads implements Derived<Loads> {
         private void move(Id<Service> service, Part part, Reservation reserved, int more) {
             Load known = loaded.get(part.node().value());
             Load load = known == null ? of(part.node()) : known;
-            loaded.put(part.node().value(), load.moved(reserved, more, more * part.wanted()));
-            if (part.isWanted()) {
+            loaded.put(part.node().value(), load.moved(reserved, more, more * part.desired()));
+            if (part.isDesired()) {
                 shared.computeIfAbsent(service.value(), _ -> new Growth(service, new LinkedHashMap<>()))
                         .tasks()
                         .merge(part.node(), more, Integer::sum);
@@ -186,8 +186,8 @@ public final class Loads implements Derived<Loads> {
 
         Loads done() {
             for (Load next : loaded.values()) {
-                ranking.find(BY_TASKS.of(of(next.node()))).ifPresent(former -> {
-                    listed.remove(former);
+                ranking.find(BY_TASKS.of(of(next.node()))).ifPresent(previous -> {
+                    listed.remove(previous);
                     listed.put(next);
                 });
             }

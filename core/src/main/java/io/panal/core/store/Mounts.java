@@ -56,7 +56,7 @@ public final class Mounts implements Derived<Mounts> {
         Mounts next = this;
         for (Move<T> move : moves) {
             if (move.object() instanceof Service service
-                    && !specOf(move.former()).equals(specOf(move.next()))) {
+                    && !specOf(move.previous()).equals(specOf(move.next()))) {
                 List<List<VolumeUse>> uses = move.next().isEmpty() ? List.of() : VolumeUse.bySlot(service);
                 next = next.with(service.id(), uses.stream().allMatch(List::isEmpty) ? List.of() : uses);
             }
@@ -73,7 +73,7 @@ public final class Mounts implements Derived<Mounts> {
             return this;
         }
         Map<String, List<Integer>> slots = new LinkedHashMap<>();
-        namesOf(service).forEach(former -> slots.put(former, new ArrayList<>()));
+        namesOf(service).forEach(previous -> slots.put(previous, new ArrayList<>()));
         for (int slot = 1; slot <= uses.size(); slot++) {
             for (VolumeUse use : uses.get(slot - 1)) {
                 List<Integer> numbers = slots.computeIfAbsent(use.name(), _ -> new ArrayList<>());

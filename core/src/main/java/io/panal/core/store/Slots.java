@@ -21,20 +21,24 @@ public final class Slots implements Derived<Slots> {
     public record Count(Numbers taken, int running, int live) {
         static final Count NONE = new Count(Numbers.NONE, 0, 0);
 
-        private Count moved(Optional<Task> former, Optional<Task> next) {
-            int inSlot = change(former, next, Slots::isInSlot);
+        private Count moved(Optional<Task> previous, Optional<Task> next) {
+            int inSlot = change(previous, next, Slots::isInSlot);
             return new Count(
                     inSlot == 0
                             ? taken
                             : taken.moved(
-                                    next.or(() -> former).orElseThrow().origin().slot(), inSlot),
-                    running + change(former, next, Slots::isRunning),
-                    live + change(former, next, Task::isLive));
+                                    next.or(() -> previous)
+                                            .orElseThrow()
+                                            .origin()
+                                            .slot(),
+                                    inSlot),
+                    running + change(previous, next, Slots::isRunning),
+                    live + change(previous, next, Task::isLive));
         }
 
-        private static int change(Optional<Task> former, Optional<Task> next, Predicate<Task> counts) {
+        private static int change(Optional<Task> previous, Optional<Task> next, Predicate<Task> counts) {
             return (next.filter(counts).isPresent() ? 1 : 0)
-                    - (former.filter(counts).isPresent() ? 1 : 0);
+                    - (previous.filter(counts).isPresent() ? 1 : 0);
         }
     }
 
@@ -57,7 +61,7 @@ public final class Slots implements Derived<Slots> {
             if (move.object() instanceof Task task) {
                 count(
                         task.serviceId(),
-                        move.former().map(Task.class::cast),
+                        move.previous().map(Task.class::cast),
                         move.next().map(Task.class::cast),
                         counts);
             }
@@ -66,12 +70,12 @@ public final class Slots implements Derived<Slots> {
                 services.with(counts, count -> count.equals(Count.NONE) ? Optional.empty() : Optional.of(count)));
     }
 
-    private void count(Id<Service> service, Optional<Task> former, Optional<Task> next, Map<String, Count> counts) {
-        if (former.isPresent() && next.isPresent() && isSame(former.get(), next.get())) {
+    private void count(Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
+        if (previous.isPresent() && next.isPresent() && isSame(previous.get(), next.get())) {
             return;
         }
         Count known = counts.get(service.value());
-        counts.put(service.value(), (known == null ? of(service) : known).moved(former, next));
+        counts.put(service.value(), (known == null ? of(service) : known).moved(previous, next));
     }
 
     /// A task's service and slot never change.

@@ -145,9 +145,9 @@ public final class Table<T extends Stored<T>> {
         Function<String, Sorted.Editor<T>> begin = key -> entry(index, key).edit();
         for (Move<T> move : moves) {
             Collection<String> is = move.next().map(keysOf).orElse(List.of());
-            for (String key : move.former().map(keysOf).orElse(List.of())) {
+            for (String key : move.previous().map(keysOf).orElse(List.of())) {
                 if (!is.contains(key)) {
-                    editors.computeIfAbsent(key, begin).remove(move.former().orElseThrow());
+                    editors.computeIfAbsent(key, begin).remove(move.previous().orElseThrow());
                 }
             }
             for (String key : is) {

@@ -461,15 +461,15 @@ public final class View {
                     && kind.type().isInstance(put)
                     && ids.add(put.id().value())) {
                 T object = kind.type().cast(put);
-                Optional<T> former = table.find(object.id());
-                Meta known = former.isPresent() ? former.get().meta() : object.meta();
-                moves.add(move(former, object.stamped(known.stamped(version + ids.size(), at))));
+                Optional<T> previous = table.find(object.id());
+                Meta known = previous.isPresent() ? previous.get().meta() : object.meta();
+                moves.add(move(previous, object.stamped(known.stamped(version + ids.size(), at))));
             } else if (change instanceof Change.Delete(String name, String id)
                     && name.equals(kind.name())
                     && ids.add(id)) {
                 gone = gone.with(kind, new Id<>(id));
                 table.find(new Id<>(id))
-                        .ifPresent(former -> moves.add(new Move<>(Optional.of(former), Optional.empty())));
+                        .ifPresent(previous -> moves.add(new Move<>(Optional.of(previous), Optional.empty())));
             } else {
                 break;
             }
@@ -484,20 +484,20 @@ public final class View {
     }
 
     @SuppressWarnings("unchecked") // the shared object has the same kind
-    private <T extends Stored<T>> Move<T> move(Optional<T> former, T object) {
+    private <T extends Stored<T>> Move<T> move(Optional<T> previous, T object) {
         return new Move<>(
-                former,
-                Optional.of(object instanceof Task task ? (T) sharing(task, former.map(Task.class::cast)) : object));
+                previous,
+                Optional.of(object instanceof Task task ? (T) sharing(task, previous.map(Task.class::cast)) : object));
     }
 
     /// A task that was read from bytes has copies of the ids in it, a third of its size. Sharing them saves
     /// memory.
-    private Task sharing(Task task, Optional<Task> former) {
-        boolean isSameOrigin = former.isPresent() && former.get().origin().equals(task.origin());
-        boolean isSameNode = former.isPresent() && former.get().nodeId().equals(task.nodeId());
+    private Task sharing(Task task, Optional<Task> previous) {
+        boolean isSameOrigin = previous.isPresent() && previous.get().origin().equals(task.origin());
+        boolean isSameNode = previous.isPresent() && previous.get().nodeId().equals(task.nodeId());
         return task.sharing(
-                isSameOrigin ? former.get().origin() : shared(task.origin()),
-                isSameNode ? former.get().nodeId() : task.nodeId().map(this::shared));
+                isSameOrigin ? previous.get().origin() : shared(task.origin()),
+                isSameNode ? previous.get().nodeId() : task.nodeId().map(this::shared));
     }
 
     private Task.Origin shared(Task.Origin origin) {

@@ -20,7 +20,7 @@ public final class Durations {
     private sealed interface Result {
         record Valid(Duration duration) implements Result {}
 
-        record Invalid(String why) implements Result {}
+        record Invalid(String reason) implements Result {}
     }
 
     /// Parses a duration as Go's `time.ParseDuration` does.
@@ -37,8 +37,8 @@ public final class Durations {
 
     /// Go's error message; empty if [#parse] accepts the text.
     public static Optional<String> refusal(String text) {
-        return read(text, false) instanceof Result.Invalid(String why)
-                ? Optional.of("time: " + why + " \"" + text + "\"")
+        return read(text, false) instanceof Result.Invalid(String reason)
+                ? Optional.of("time: " + reason + " \"" + text + "\"")
                 : Optional.empty();
     }
 

@@ -34,8 +34,8 @@ public final class Glob {
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1;
 
-        Malformed(String why) {
-            super(why);
+        Malformed(String reason) {
+            super(reason);
         }
     }
 
@@ -58,8 +58,8 @@ public final class Glob {
         return pattern.codePoints().toArray();
     }
 
-    private static Part letter(int wanted) {
-        return new Part.One(letter -> letter == wanted);
+    private static Part letter(int expected) {
+        return new Part.One(letter -> letter == expected);
     }
 
     /// A pattern for a variable's value: `*` and `?` match any character, and a backslash escapes the next one.
@@ -207,9 +207,9 @@ public final class Glob {
             if (isAnywhere) {
                 next.or(first);
             }
-            BitSet former = now;
+            BitSet previous = now;
             now = next;
-            next = former;
+            next = previous;
         }
     }
 

@@ -20,8 +20,8 @@ public final class UnclaimedVolumes {
 
     /// Replaces what is known about a node. It stays known while the node is down.
     public void reported(Id<Node> node, Map<String, Volume.Content> volumes) {
-        for (String former : byNode.getOrDefault(node, Map.of()).keySet()) {
-            byName.computeIfPresent(former, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+        for (String previous : byNode.getOrDefault(node, Map.of()).keySet()) {
+            byName.computeIfPresent(previous, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
         }
         volumes.keySet()
                 .forEach(name ->

@@ -39,7 +39,7 @@ public final class VolumeClaims {
             return List.of();
         }
         List<Volume> found = new ArrayList<>();
-        for (VolumeUse use : wanted(task, view)) {
+        for (VolumeUse use : desired(task, view)) {
             view.volumeNamed(use.name())
                     .filter(volume -> !found.contains(volume))
                     .ifPresent(found::add);
@@ -48,7 +48,7 @@ public final class VolumeClaims {
     }
 
     /// The mounts of a task whose volumes are pinned, or will be when it gets a node.
-    public static List<VolumeUse> wanted(Task task, View view) {
+    public static List<VolumeUse> desired(Task task, View view) {
         List<VolumeUse> uses = uses(task, view);
         return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
                 ? uses
@@ -109,7 +109,7 @@ public final class VolumeClaims {
             user.slots().forEach(slot -> tasks.addAll(view.tasksIn(user.service(), slot, "")));
         }
         tasks.removeIf(
-                task -> wanted(task, view).stream().noneMatch(use -> use.name().equals(volume)));
+                task -> desired(task, view).stream().noneMatch(use -> use.name().equals(volume)));
         return tasks;
     }
 

@@ -51,10 +51,10 @@ public final class VolumeWaits {
 
     /// Why a task cannot run on the owner, which is up.
     ///
-    /// @param why a clause about the node: `is drained`
-    public static String unsuitable(Volume volume, String why, View view) {
+    /// @param reason a clause about the node: `is drained`
+    public static String unsuitable(Volume volume, String reason, View view) {
         String where = "volume %s is on %s, which %s"
-                .formatted(volume.name(), volume.home().hostname(), why);
+                .formatted(volume.name(), volume.home().hostname(), reason);
         if (volume.transfer().isPresent()) {
             return underWay(volume, view);
         }

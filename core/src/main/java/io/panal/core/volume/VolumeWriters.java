@@ -44,8 +44,8 @@ public final class VolumeWriters {
         Set<String> neighbours = new TreeSet<>(asked.neighbours());
         view.services()
                 .find(next.id())
-                .ifPresent(former -> sharers(former, view)
-                        .filter(other -> areCompanions(former, other) && bothWrite(former, other))
+                .ifPresent(previous -> sharers(previous, view)
+                        .filter(other -> areCompanions(previous, other) && bothWrite(previous, other))
                         .forEach(other -> companions.add(other.spec().name())));
         sharers(next, view)
                 .filter(other -> other.deployment().filter(asked::isSameAs).isPresent())
@@ -105,12 +105,12 @@ public final class VolumeWriters {
     ///
     /// @param view before the request
     public static Optional<String> refusal(Service next, View view) {
-        Map<String, VolumeUse> former = new TreeMap<>();
+        Map<String, VolumeUse> previous = new TreeMap<>();
         view.services()
                 .find(next.id())
                 .ifPresent(service -> VolumeUse.all(service)
                         .filter(VolumeUse::isWritable)
-                        .forEach(use -> former.put(use.name(), use)));
+                        .forEach(use -> previous.put(use.name(), use)));
         boolean wasActive = view.services()
                 .find(next.id())
                 .filter(service -> isActive(service, view))
@@ -122,7 +122,7 @@ public final class VolumeWriters {
                 .flatMap(use -> {
                     Optional<String> several = severalTasks(next, use, view);
                     boolean isRefused = several.isPresent()
-                            && Optional.ofNullable(former.get(use.name()))
+                            && Optional.ofNullable(previous.get(use.name()))
                                     .map(VolumeUse::isPinned)
                                     .orElseGet(() ->
                                             !hasSharers(next, view) && !(isIncomplete(next) && !hasRun(next, view)));
@@ -131,7 +131,7 @@ public final class VolumeWriters {
                     }
                     return rivals(next, use, view)
                             .filter(rival ->
-                                    !(wasActive && former.containsKey(use.name())) && !mayJoin(next, rival.service()))
+                                    !(wasActive && previous.containsKey(use.name())) && !mayJoin(next, rival.service()))
                             .limit(1)
                             .map(Rival::advice);
                 })
@@ -199,7 +199,7 @@ public final class VolumeWriters {
             case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ ->
                 service.spec().extensions().schedule().isPresent()
                         || view.tasksOf(service.id()).isEmpty()
-                        || view.tasksOf(service.id()).stream().anyMatch(task -> task.isWanted() && !task.isEnded());
+                        || view.tasksOf(service.id()).stream().anyMatch(task -> task.isDesired() && !task.isEnded());
         };
     }
 

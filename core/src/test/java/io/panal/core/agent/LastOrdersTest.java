@@ -232,13 +232,13 @@ class LastOrdersTest {
 
     @Test
     void aKnownServiceIsSentWithoutTheBackendsThatStay() {
-        Assignments former = heard(manager.told("session", any(1)));
+        Assignments previous = heard(manager.told("session", any(1)));
         int spared = 0;
         for (int generation = 2; generation < 50; generation++) {
             var news = (Downward.Changes) manager.told("session", any(generation));
             for (OrderChanges.Members members : news.changes().overlays()) {
                 for (NetworkOrders.Balanced sent : members.services().put()) {
-                    List<NetworkOrders.Backend> known = former.network().overlays().stream()
+                    List<NetworkOrders.Backend> known = previous.network().overlays().stream()
                             .filter(overlay -> overlay.id().equals(members.network()))
                             .flatMap(overlay -> overlay.services().stream())
                             .filter(service -> service.id().equals(sent.id()))
@@ -252,7 +252,7 @@ class LastOrdersTest {
                     }
                 }
             }
-            former = heard(news);
+            previous = heard(news);
         }
         assertThat(spared).isPositive();
     }

@@ -44,11 +44,11 @@ class SharedListTest {
                     .toList());
 
             assertThat(List.copyOf(shared.getLast())).isEqualTo(plain.getLast());
-            for (int former : List.of(Math.max(0, round - 1), chance.nextInt(round + 1))) {
-                assertThat(Difference.between(shared.get(former), shared.getLast(), Entry::key))
-                        .isEqualTo(Difference.between(plain.get(former), plain.getLast(), Entry::key));
-                assertThat(shared.get(former).equals(shared.getLast()))
-                        .isEqualTo(plain.get(former).equals(plain.getLast()));
+            for (int previous : List.of(Math.max(0, round - 1), chance.nextInt(round + 1))) {
+                assertThat(Difference.between(shared.get(previous), shared.getLast(), Entry::key))
+                        .isEqualTo(Difference.between(plain.get(previous), plain.getLast(), Entry::key));
+                assertThat(shared.get(previous).equals(shared.getLast()))
+                        .isEqualTo(plain.get(previous).equals(plain.getLast()));
             }
         }
     }

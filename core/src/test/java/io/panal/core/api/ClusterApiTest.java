@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ class ClusterApiTest {
         var submit = (ApiResult.Submit) ask("POST", "/networks/create", """
                 {"Name":"n","Driver":"overlay","Options":{"com.docker.network.driver.mtuu":"1400"}}""");
 
-        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .toString())
@@ -110,7 +110,7 @@ class ClusterApiTest {
         options.put("com.docker.network.endpoint.sysctls", "net.ipv4.conf.IFNAME.log_martians=1");
         var refused = (Answered) ask("POST", target, spec.toString());
 
-        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .toString())
@@ -219,7 +219,7 @@ class ClusterApiTest {
         var created = (Submit) ask("POST", "/secrets/create", "{\"Name\": \"s\", \"Data\": \"aGk=\"}");
 
         assertThat(created.command()).isInstanceOf(Command.CreateSecret.class);
-        assertThat(created.outcome(new Answer.Done("id", 1, List.of())))
+        assertThat(created.outcome(new Response.Done("id", 1, List.of())))
                 .isEqualTo(Answered.json(201, Codec.JSON.parse("{\"ID\":\"id\"}".getBytes(StandardCharsets.UTF_8))));
     }
 
@@ -244,7 +244,7 @@ class ClusterApiTest {
 
         assertThat(((Command.CreateService) submit.command())
                         .spec()
-                        .wantedNetworks()
+                        .desiredNetworks()
                         .getFirst()
                         .target())
                 .isEqualTo("p8q0lecq33k3tzoc94ujxxwrr");

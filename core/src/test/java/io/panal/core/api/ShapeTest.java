@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -53,7 +53,7 @@ class ShapeTest {
         ServiceSpec spec = ((Command.CreateService) submit.command()).spec();
         assertThat(spec.mode()).isEqualTo(new ServiceSpec.Mode.Replicated(Optional.of(2L)));
         assertThat(spec.taskTemplate().resources().orElseThrow().reservations()).isEmpty();
-        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .path("Warnings")
@@ -87,7 +87,7 @@ class ShapeTest {
         assertThatThrownBy(() -> fit(body))
                 .isInstanceOfSatisfying(
                         ApiRefusal.class,
-                        refusal -> assertThat(refusal.answer())
+                        refusal -> assertThat(refusal.response())
                                 .isEqualTo(ApiResult.Answered.refused(400, "json: cannot unmarshal " + message)));
     }
 

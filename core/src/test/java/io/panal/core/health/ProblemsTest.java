@@ -34,7 +34,7 @@ class ProblemsTest {
 
     private final List<Stored<?>> objects = new ArrayList<>();
 
-    private static Node node(String name, Phase phase, boolean answers, Condition... conditions) {
+    private static Node node(String name, Phase phase, boolean responds, Condition... conditions) {
         var description = new Node.Description(
                 name,
                 new TaskSpec.Platform("", ""),
@@ -45,7 +45,7 @@ class ProblemsTest {
         var report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(conditions));
         return Node.admitted(new Id<>(name), phase.wantsVote() ? Node.Role.MANAGER : Node.Role.WORKER, "")
                 .registered(description, "")
-                .observedAs(new Membership(phase, Optional.empty(), answers, Optional.empty(), Optional.of(report)));
+                .observedAs(new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
     }
 
     private List<Problem> after(int seconds, Kind kind) {
@@ -150,7 +150,7 @@ class ProblemsTest {
     @ParameterizedTest(name = "managers {0} and {1}: {2}")
     @CsvSource({"SILENT,REFUSES,true", "SILENT,SILENT,false", "SILENT,LISTENS,false", "REFUSES,REFUSES,false"})
     void aNewSwarmIsAdvisedOnlyToAManagerThatIsNotCutOff(
-            Candidacy.Answer one, Candidacy.Answer other, boolean isAdvised) {
+            Candidacy.Response one, Candidacy.Response other, boolean isAdvised) {
         assertThat(LostLeader.of(Map.of("b", one, "c", other)).cure().contains("--force-new-cluster"))
                 .isEqualTo(isAdvised);
     }

@@ -4,8 +4,8 @@ import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -280,9 +280,9 @@ class AddressesTest {
         cluster.nodes.values().forEach(node -> node.ends = false);
 
         cluster.ask(new Command.RemoveService(web));
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networkNamed("back")).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Answer.Missing.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Missing.class);
         assertThat(cluster.nodes.values())
                 .allMatch(node -> node.told.orElseThrow().network().overlays().stream()
                         .anyMatch(overlay -> overlay.name().equals("back")));
@@ -314,11 +314,11 @@ class AddressesTest {
             cluster.ask(new Command.CreateNetwork(
                     new Id<>(name + step),
                     network(name, "10.7%s.0.0/28".formatted(name.substring(1))).spec()));
-            Id<Service> former = services.remove(name);
-            if (former == null) {
+            Id<Service> previous = services.remove(name);
+            if (previous == null) {
                 services.put(name, cluster.create(replicated(name, random.nextInt(16), "web:1", on(name))));
             } else {
-                cluster.ask(new Command.RemoveService(former));
+                cluster.ask(new Command.RemoveService(previous));
                 cluster.view
                         .networkNamed(name)
                         .ifPresent(network -> cluster.ask(new Command.RemoveNetwork(network.id())));
@@ -343,7 +343,7 @@ class AddressesTest {
                         new Id<>(name + "id"),
                         new Network.NetworkSpec(
                                 name, Map.of(), "overlay", Map.of(), false, false, false, ipv6, Optional.of(ipam)))))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
     }
 
     private static List<Network.Subnet> subnets(FakeCluster cluster, String name) {
@@ -363,10 +363,11 @@ class AddressesTest {
         cluster.settle();
 
         assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid"))))
-                .isEqualTo(new Answer.Refused("rpc error: code = FailedPrecondition desc = network backid is in use by"
-                        + " service service1"));
+                .isEqualTo(
+                        new Response.Refused("rpc error: code = FailedPrecondition desc = network backid is in use by"
+                                + " service service1"));
         cluster.ask(new Command.RemoveService(web));
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
         cluster.settle();
 
         assertThat(cluster.view.tasks().size()).isZero();

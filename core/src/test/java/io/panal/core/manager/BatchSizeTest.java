@@ -3,8 +3,8 @@ package io.panal.core.manager;
 import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -74,7 +74,7 @@ class BatchSizeTest {
         cluster.settle().updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
         cluster.nodes.remove(crowded);
 
-        assertThat(cluster.ask(new Command.RemoveNode(crowded, true))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNode(crowded, true))).isInstanceOf(Response.Done.class);
 
         assertThat(cluster.settle().running(web))
                 .hasSize(10 * CHANGES)
@@ -114,12 +114,12 @@ class BatchSizeTest {
 
     @Test
     void theIngressNetworkIsReplaced() {
-        Network former = cluster.view.ingress().orElseThrow();
+        Network previous = cluster.view.ingress().orElseThrow();
         var next = new Id<Network>("next");
 
-        cluster.ask(new Command.RemoveNetwork(former.id()));
-        assertThat(cluster.settle().view.nodesIn(former.id())).isEmpty();
-        cluster.ask(new Command.CreateNetwork(next, former.spec()));
+        cluster.ask(new Command.RemoveNetwork(previous.id()));
+        assertThat(cluster.settle().view.nodesIn(previous.id())).isEmpty();
+        cluster.ask(new Command.CreateNetwork(next, previous.spec()));
 
         assertThat(cluster.settle().view.nodesIn(next)).hasSize(WORKERS + 1);
     }

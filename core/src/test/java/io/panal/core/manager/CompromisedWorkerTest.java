@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Report;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.GuestControl;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -72,7 +72,7 @@ class CompromisedWorkerTest {
 
     @Test
     void itGetsNoKeyOfANetworkThatItDoesNotRun() {
-        assertThat(cluster.ask(attach("spy", HOSTILE, "closed"))).isInstanceOf(Answer.Denied.class);
+        assertThat(cluster.ask(attach("spy", HOSTILE, "closed"))).isInstanceOf(Response.Denied.class);
         cluster.settle();
 
         assertThat(cluster.nodes.get(HONEST).told.orElseThrow().network().overlays())
@@ -96,7 +96,7 @@ class CompromisedWorkerTest {
     void itCannotReplaceAnotherNodesContainer() {
         cluster.ask(attach("guest", HONEST, "open"));
 
-        assertThat(cluster.ask(attach("guest", HOSTILE, "open"))).isInstanceOf(Answer.Conflict.class);
+        assertThat(cluster.ask(attach("guest", HOSTILE, "open"))).isInstanceOf(Response.Conflict.class);
         assertThat(cluster.view.guests().require(new Id<>("guest")).node()).isEqualTo(HONEST);
     }
 
@@ -107,7 +107,7 @@ class CompromisedWorkerTest {
                 .toList());
 
         assertThat(cluster.view.guests().size()).isEqualTo(GuestControl.GUESTS_PER_NODE);
-        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -119,7 +119,7 @@ class CompromisedWorkerTest {
                 .toList());
 
         assertThat(cluster.view.guests().size()).isBetween(100, 200);
-        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
     }
 
     @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Assignments;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
@@ -63,63 +63,65 @@ class ControlTest {
         return Stream.of(
                 Arguments.of(
                         new Command.CreateSecret(id("s2"), secret("sec", "QQ==")),
-                        new Answer.Conflict(EXISTS + "secret sec already exists")),
+                        new Response.Conflict(EXISTS + "secret sec already exists")),
                 Arguments.of(
                         new Command.CreateSecret(id("s2"), secret("-a", "QQ==")),
-                        new Answer.Refused(INVALID + "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the"
-                                + " start and end character must be [a-zA-Z0-9]")),
+                        new Response.Refused(
+                                INVALID + "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the"
+                                        + " start and end character must be [a-zA-Z0-9]")),
                 Arguments.of(
                         new Command.CreateSecret(id("s2"), secret("big", large)),
-                        new Answer.Refused(INVALID + "secret data must be larger than 0 and less than 512000 bytes")),
+                        new Response.Refused(INVALID + "secret data must be larger than 0 and less than 512000 bytes")),
                 Arguments.of(
                         new Command.CreateSecret(id("s2"), secret("empty", "")),
-                        new Answer.Refused(INVALID + "secret data must be larger than 0 and less than 512000 bytes")),
+                        new Response.Refused(INVALID + "secret data must be larger than 0 and less than 512000 bytes")),
                 Arguments.of(
                         new Command.RemoveSecret(id("secid")),
-                        new Answer.Refused(INVALID + "secret 'sec' is in use by the following service: user")),
-                Arguments.of(new Command.RemoveConfig(id("none")), new Answer.Missing("config none not found")),
+                        new Response.Refused(INVALID + "secret 'sec' is in use by the following service: user")),
+                Arguments.of(new Command.RemoveConfig(id("none")), new Response.Missing("config none not found")),
                 Arguments.of(
                         new Command.UpdateSecret(id("secid"), 1, Map.of()),
-                        new Answer.OutOfSequence("rpc error: code = Unknown desc = update out of sequence")),
+                        new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence")),
                 Arguments.of(
                         new Command.CreateConfig(id("c1"), config("cfg", "")),
-                        new Answer.Refused(INVALID + "config data must be larger than 0 and less than 1024000 bytes")),
+                        new Response.Refused(
+                                INVALID + "config data must be larger than 0 and less than 1024000 bytes")),
                 Arguments.of(
                         new Command.CreateNetwork(id("n1"), network("ingress", "overlay", false)),
-                        new Answer.Conflict("network with name ingress already exists")),
+                        new Response.Conflict("network with name ingress already exists")),
                 Arguments.of(
                         new Command.CreateNetwork(id("n1"), network("x", "nodriver", false)),
-                        new Answer.Missing("plugin \"nodriver\" not found")),
-                Arguments.of(new Command.RemoveNetwork(id("none")), new Answer.Missing("network none not found")),
+                        new Response.Missing("plugin \"nodriver\" not found")),
+                Arguments.of(new Command.RemoveNetwork(id("none")), new Response.Missing("network none not found")),
                 Arguments.of(
                         new Command.CreateService(
                                 id("x"),
                                 service(", \"Secrets\": [{\"SecretID\": \"no\", \"SecretName\": \"no\"}]}"),
                                 ""),
-                        new Answer.Refused(INVALID + "secret not found: no")),
+                        new Response.Refused(INVALID + "secret not found: no")),
                 Arguments.of(
                         new Command.CreateService(id("x"), service("}, \"Networks\": [{\"Target\": \"no\"}]"), ""),
-                        new Answer.Missing("network no not found")),
+                        new Response.Missing("network no not found")),
                 Arguments.of(
                         new Command.CreateService(id("x"), service("}, \"Networks\": [{\"Target\": \"ingress\"}]"), ""),
-                        new Answer.Refused(
+                        new Response.Refused(
                                 INVALID + "Service cannot be explicitly attached to the ingress network \"ingress\"")),
-                Arguments.of(new Command.RemoveService(id("x")), new Answer.Missing("service x not found")),
-                Arguments.of(new Command.RemoveNode(id("x"), true), new Answer.Missing("node x not found")),
+                Arguments.of(new Command.RemoveService(id("x")), new Response.Missing("service x not found")),
+                Arguments.of(new Command.RemoveNode(id("x"), true), new Response.Missing("node x not found")),
                 Arguments.of(
                         new Command.AdmitNode(id("six"), Node.Role.WORKER, "fd00::6", Optional.empty()),
-                        new Answer.Refused("the swarm's nodes use IPv4 addresses, such as 192.168.0.1, but this"
+                        new Response.Refused("the swarm's nodes use IPv4 addresses, such as 192.168.0.1, but this"
                                 + " node's address is fd00::6: join with --advertise-addr, or --data-path-addr, and an"
                                 + " IPv4 address")),
                 Arguments.of(
                         new Command.EnlistMember(id("node1"), "1.2.3.4:2377"),
-                        new Answer.Refused("rpc error: code = FailedPrecondition desc = node node1 is a worker:"
+                        new Response.Refused("rpc error: code = FailedPrecondition desc = node node1 is a worker:"
                                 + " promote it first")));
     }
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("refusals")
-    void whatIsWrongIsRefusedInDockersWords(Command command, Answer answer) {
+    void whatIsWrongIsRefusedInDockersWords(Command command, Response response) {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.ask(new Command.CreateSecret(new Id<>("secid"), secret("sec", "QQ==")));
         cluster.create(Codec.JSON.read("""
@@ -129,7 +131,7 @@ class ControlTest {
         cluster.settle();
         int before = cluster.log.size();
 
-        assertThat(cluster.ask(command)).isEqualTo(answer);
+        assertThat(cluster.ask(command)).isEqualTo(response);
         assertThat(cluster.log).hasSize(before);
     }
 
@@ -152,9 +154,9 @@ class ControlTest {
 
         assertThat(cluster.ask(new Command.CreateNetwork(id("lan"), alone)).toString())
                 .contains("docker network create --config-only");
-        assertThat(cluster.ask(new Command.CreateNetwork(id("lan"), like))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.CreateNetwork(id("lan"), like))).isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networks().require(id("lan")).allocation()).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(id("lan")))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(id("lan")))).isInstanceOf(Response.Done.class);
     }
 
     /// An accepted spec stays in the state, so no value may make a leader fail.
@@ -178,7 +180,7 @@ class ControlTest {
                         id("odd"),
                         new Network.NetworkSpec(
                                 "odd", Map.of(), "overlay", Map.of(), false, false, false, false, Optional.of(ipam)))))
-                .isInstanceOf(Answer.Refused.class);
+                .isInstanceOf(Response.Refused.class);
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -213,11 +215,11 @@ class ControlTest {
     void aNetworkThatCannotBeAsAskedIsRefused(String body, String text) {
         FakeCluster cluster = FakeCluster.of(0);
         String json = body.contains("\"Name\"") ? "{%s}".formatted(body) : "{\"Name\": \"odd\", %s}".formatted(body);
-        Answer answer = cluster.ask(new Command.CreateNetwork(
+        Response response = cluster.ask(new Command.CreateNetwork(
                 id("odd"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
 
-        assertThat(answer).isNotInstanceOf(Answer.Done.class);
-        assertThat(answer.toString()).contains(text);
+        assertThat(response).isNotInstanceOf(Response.Done.class);
+        assertThat(response.toString()).contains(text);
         assertThat(cluster.view.networks().find(id("odd"))).isEmpty();
     }
 
@@ -233,7 +235,7 @@ class ControlTest {
 
         cluster.ask(new Command.RemoveService(web));
         cluster.settle();
-        assertThat(cluster.ask(new Command.RemoveNetwork(first))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(first))).isInstanceOf(Response.Done.class);
         cluster.settle();
         assertThat(cluster.view.nodes().all())
                 .allMatch(node -> node.attachments().isEmpty());
@@ -266,10 +268,10 @@ class ControlTest {
                         + " 9000000000}}}"
                 : "{\"Name\": \"odd\", \"TaskTemplate\": {\"ContainerSpec\": %s}}".formatted(container);
 
-        Answer answer = cluster.ask(new Command.CreateService(
+        Response response = cluster.ask(new Command.CreateService(
                 id("odd"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class), ""));
 
-        assertThat(answer).isInstanceOfAny(Answer.Refused.class, Answer.Missing.class);
+        assertThat(response).isInstanceOfAny(Response.Refused.class, Response.Missing.class);
     }
 
     @Test
@@ -326,10 +328,10 @@ class ControlTest {
                         swarm.meta().version().index(),
                         brief,
                         new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()))))
-                .isEqualTo(new Answer.Refused(INVALID + "minimum certificate expiry time is: 1h0m0s"));
+                .isEqualTo(new Response.Refused(INVALID + "minimum certificate expiry time is: 1h0m0s"));
     }
 
-    private static Answer update(FakeCluster cluster, Cluster.ClusterSpec spec, Command.FreshKeys fresh) {
+    private static Response update(FakeCluster cluster, Cluster.ClusterSpec spec, Command.FreshKeys fresh) {
         long version = cluster.view.cluster().orElseThrow().meta().version().index();
         return cluster.ask(new Command.UpdateCluster(version, spec, fresh));
     }
@@ -386,7 +388,7 @@ class ControlTest {
         Cluster.Authority during = cluster.view.cluster().orElseThrow().authority();
         assertThat(during.rotation()).contains(rotation);
         assertThat(during.caCertificate()).isEmpty();
-        assertThat(during.wanted()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
+        assertThat(during.desired()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
         assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust()).isEqualTo(new Assignments.Trust("", "key"));
 
         cluster.renewed(MANAGER, next);
@@ -409,7 +411,7 @@ class ControlTest {
         cluster.ask(new Command.EnlistMember(other, "192.168.0.7:2377"));
 
         assertThat(cluster.ask(new Command.ForceNewCluster(MANAGER, "192.168.0.9:2377")))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
 
         assertThat(cluster.view.nodes().all()).hasSize(3);
         Node outcast = cluster.view.nodes().require(other);
@@ -464,7 +466,7 @@ class ControlTest {
 
         assertThat(cluster.view.nodes().require(leaving).status().state()).isEqualTo(Node.State.DOWN);
         assertThat(cluster.running(web)).hasSize(2);
-        assertThat(cluster.ask(new Command.RemoveNode(leaving, false))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNode(leaving, false))).isInstanceOf(Response.Done.class);
     }
 
     private static Cluster.ClusterSpec withRegistry(String keeper) {
@@ -480,16 +482,16 @@ class ControlTest {
         ServiceSpec publishing =
                 service("}}, \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 5000}]");
 
-        assertThat(update(cluster, withRegistry("gone"), none)).isEqualTo(new Answer.Missing("node gone not found"));
+        assertThat(update(cluster, withRegistry("gone"), none)).isEqualTo(new Response.Missing("node gone not found"));
         Id<Service> service = cluster.create(publishing);
         assertThat(update(cluster, withRegistry(MANAGER.value()), none))
-                .isEqualTo(new Answer.Refused(
+                .isEqualTo(new Response.Refused(
                         INVALID + "port '5000' is already in use by service 'new' (%s)".formatted(service)));
 
         cluster.ask(new Command.RemoveService(service));
-        assertThat(update(cluster, withRegistry(MANAGER.value()), none)).isInstanceOf(Answer.Done.class);
+        assertThat(update(cluster, withRegistry(MANAGER.value()), none)).isInstanceOf(Response.Done.class);
         assertThat(cluster.tryCreate(publishing))
-                .isEqualTo(new Answer.Refused(INVALID
+                .isEqualTo(new Response.Refused(INVALID
                         + "port '5000' is already in use by the swarm's own registry: `panal registry stop` frees it"));
     }
 
@@ -516,7 +518,7 @@ class ControlTest {
         assertThat(cluster.tryCreate(publishing("all", "")).toString()).contains("already in use");
         assertThat(cluster.tryCreate(publishing("other", "@192.0.2.7")))
                 .isInstanceOfSatisfying(
-                        Answer.Done.class,
+                        Response.Done.class,
                         done -> assertThat(done.warnings())
                                 .singleElement()
                                 .asString()
@@ -531,7 +533,7 @@ class ControlTest {
         assertThat(cluster.update(web, publishing("web", "")).toString())
                 .contains("port 8080/tcp is published only on 127.0.0.1");
         assertThat(cluster.update(web, publishing("web", "", 8081)).toString()).contains("would open it");
-        assertThat(cluster.update(web, publishing("web", "@0.0.0.0"))).isInstanceOf(Answer.Done.class);
-        assertThat(cluster.update(web, publishing("web", ""))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.update(web, publishing("web", "@0.0.0.0"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.update(web, publishing("web", ""))).isInstanceOf(Response.Done.class);
     }
 }

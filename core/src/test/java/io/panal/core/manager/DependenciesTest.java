@@ -4,7 +4,7 @@ import static io.panal.core.manager.FakeCluster.MANAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -183,11 +183,11 @@ class DependenciesTest {
         cluster.create(dependent("api", "api:1", HEALTHY));
 
         assertThat(cluster.tryCreate(dependent("db", "db:1", "{\"web\":{\"condition\":\"service_started\"}}")))
-                .isEqualTo(new Answer.Refused("rpc error: code = InvalidArgument desc = services that wait for each"
+                .isEqualTo(new Response.Refused("rpc error: code = InvalidArgument desc = services that wait for each"
                         + " other never start: db depends on web depends on api depends on db"));
         assertThat(cluster.tryCreate(dependent("db", "db:1", HEALTHY)))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class,
+                        Response.Refused.class,
                         refused -> assertThat(refused.why()).endsWith("db depends on db"));
     }
 

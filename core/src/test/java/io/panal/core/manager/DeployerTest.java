@@ -9,8 +9,8 @@ import io.panal.core.api.FakeKeys;
 import io.panal.core.api.Query;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
@@ -98,14 +98,15 @@ class DeployerTest {
     }
 
     private void done(Command command) {
-        assertThat(cluster.ask(command)).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(command)).isInstanceOf(Response.Done.class);
     }
 
     private void denied(Command command, String field) {
         long entries = cluster.log.size();
         assertThat(cluster.ask(new Command.OfUser(ANA, command)))
                 .isInstanceOfSatisfying(
-                        Answer.Denied.class, denied -> assertThat(denied.why()).contains(field, "administrator"));
+                        Response.Denied.class,
+                        denied -> assertThat(denied.why()).contains(field, "administrator"));
         assertThat(cluster.log.stream().skip(entries).flatMap(batch -> batch.changes().stream()))
                 .isEmpty();
     }

@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
@@ -50,7 +50,7 @@ final class FakeCluster {
     final List<ManagerEffect> effects = new ArrayList<>();
     Consumer<View> check = _ -> {};
     private final Deque<ManagerEvent> events = new ArrayDeque<>();
-    private final SortedMap<Long, Answer> answers = new TreeMap<>();
+    private final SortedMap<Long, Response> responses = new TreeMap<>();
     private long requests;
     private long terms;
     private long sessions;
@@ -154,9 +154,9 @@ final class FakeCluster {
     }
 
     /// Opens a new session for the same host, with the same containers.
-    FakeNode reopen(FakeNode former) {
+    FakeNode reopen(FakeNode previous) {
         sessions++;
-        FakeNode node = former.again("session" + sessions);
+        FakeNode node = previous.again("session" + sessions);
         nodes.put(node.id, node);
         hear(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address));
         hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
@@ -169,18 +169,18 @@ final class FakeCluster {
         hear(new ManagerEvent.ClockJumped(by));
     }
 
-    Answer ask(Command command) {
+    Response ask(Command command) {
         requests++;
         hear(new ManagerEvent.Asked(requests, command));
-        for (int timeout = 0; timeout < 100 && !answers.containsKey(requests); timeout++) {
+        for (int timeout = 0; timeout < 100 && !responses.containsKey(requests); timeout++) {
             now = now.plusMillis(20);
             hear(new ManagerEvent.Woken());
         }
-        Answer answer = answers.get(requests);
-        if (answer == null) {
+        Response response = responses.get(requests);
+        if (response == null) {
             throw new IllegalStateException("no answer to " + command);
         }
-        return answer;
+        return response;
     }
 
     void hear(ManagerEvent event) {
@@ -191,7 +191,7 @@ final class FakeCluster {
     }
 
     /// Sends all commands while the first one is being committed, so that the others share a batch.
-    List<Answer> askAtOnce(List<Command> commands) {
+    List<Response> askAtOnce(List<Command> commands) {
         long before = requests;
         for (Command command : commands) {
             requests++;
@@ -199,7 +199,7 @@ final class FakeCluster {
         }
         hear(new ManagerEvent.Woken());
         advance(Duration.ofSeconds(1));
-        return List.copyOf(answers.subMap(before + 1, requests + 1).values());
+        return List.copyOf(responses.subMap(before + 1, requests + 1).values());
     }
 
     private boolean isTooLarge(Batch batch) {
@@ -228,7 +228,7 @@ final class FakeCluster {
                                 ? new ManagerEvent.Abandoned(number, "unheard")
                                 : new ManagerEvent.Committed(number, view));
             }
-            case ManagerEffect.Reply(long request, Answer answer) -> answers.put(request, answer);
+            case ManagerEffect.Reply(long request, Response response) -> responses.put(request, response);
             case ManagerEffect.Assign assign ->
                 Optional.ofNullable(nodes.get(assign.node()))
                         .filter(node -> node.session.equals(assign.session()))
@@ -288,7 +288,7 @@ final class FakeCluster {
         return settle();
     }
 
-    Answer tryCreate(ServiceSpec spec) {
+    Response tryCreate(ServiceSpec spec) {
         return ask(creating(spec));
     }
 
@@ -298,20 +298,20 @@ final class FakeCluster {
     }
 
     Id<Service> create(ServiceSpec spec) {
-        Answer answer = tryCreate(spec);
+        Response response = tryCreate(spec);
         Id<Service> id = new Id<>("service" + ids);
-        if (!(answer instanceof Answer.Done)) {
-            throw new IllegalStateException("not created: " + answer);
+        if (!(response instanceof Response.Done)) {
+            throw new IllegalStateException("not created: " + response);
         }
         return id;
     }
 
-    Answer update(Id<Service> id, ServiceSpec spec) {
+    Response update(Id<Service> id, ServiceSpec spec) {
         long version = view.services().require(id).meta().version().index();
         return ask(new Command.UpdateService(id, version, spec, false, ""));
     }
 
-    Answer updateNode(Id<Node> id, Node.Availability availability) {
+    Response updateNode(Id<Node> id, Node.Availability availability) {
         Node node = view.nodes().require(id);
         return ask(new Command.UpdateNode(
                 id,

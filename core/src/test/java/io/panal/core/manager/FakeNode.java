@@ -59,7 +59,7 @@ final class FakeNode {
     }
 
     void hear(Assignments assignments) {
-        if (told.filter(former -> former.generation() >= assignments.generation())
+        if (told.filter(previous -> previous.generation() >= assignments.generation())
                 .isPresent()) {
             throw new IllegalStateException("generation %d after %s".formatted(assignments.generation(), told));
         }
@@ -69,11 +69,11 @@ final class FakeNode {
     /// Returns reports about the tasks that have changed.
     List<Report> step(Instant now) {
         List<Report> reports = new ArrayList<>();
-        List<Assignment> wanted = told.map(Assignments::tasks).orElse(List.of());
+        List<Assignment> desired = told.map(Assignments::tasks).orElse(List.of());
         tasks.keySet()
                 .removeIf(
-                        task -> wanted.stream().noneMatch(order -> order.task().equals(task)));
-        for (Assignment assignment : wanted) {
+                        task -> desired.stream().noneMatch(order -> order.task().equals(task)));
+        for (Assignment assignment : desired) {
             TaskState from = Optional.ofNullable(tasks.get(assignment.task()))
                     .map(TaskStatus::state)
                     .orElse(TaskState.ASSIGNED);

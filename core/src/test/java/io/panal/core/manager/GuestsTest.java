@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -38,15 +38,15 @@ class GuestsTest {
                                 false,
                                 ipv6,
                                 Optional.of(ipam)))))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
         cluster.settle();
     }
 
-    private Answer host(String id, Id<Node> node, String container, String network, String address) {
-        Answer answer = cluster.ask(new Command.HostGuest(
+    private Response host(String id, Id<Node> node, String container, String network, String address) {
+        Response response = cluster.ask(new Command.HostGuest(
                 new Id<>(id), node, container, network, List.of(container, container + "-alias"), address));
         cluster.settle();
-        return answer;
+        return response;
     }
 
     private NetworkOrders orders(Id<Node> node) {
@@ -74,7 +74,7 @@ class GuestsTest {
         cluster.create(replicated("web", 3, "web:1", ", \"Networks\": [{\"Target\": \"back\"}]"));
         cluster.settle();
 
-        assertThat(host("g1", FIRST, "shell", "back", "")).isInstanceOf(Answer.Done.class);
+        assertThat(host("g1", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
 
         String ip = address("g1").substring(0, address("g1").indexOf('/'));
         for (Id<Node> node : cluster.nodes.keySet()) {
@@ -103,7 +103,7 @@ class GuestsTest {
         assertThat(overlay(FIRST, "back")).isPresent();
         assertThat(overlay(SECOND, "back")).isEmpty();
         assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid"))))
-                .isEqualTo(new Answer.Refused(
+                .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = network backid is in use by task g1"));
 
         cluster.ask(new Command.DropGuests(SECOND, List.of(new Id<>("g1"))));
@@ -112,7 +112,7 @@ class GuestsTest {
         cluster.settle();
         assertThat(overlay(FIRST, "back")).isEmpty();
         assertThat(orders(FIRST).guests()).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -122,17 +122,17 @@ class GuestsTest {
 
         assertThat(host("g1", FIRST, "shell", "closed", ""))
                 .isEqualTo(
-                        new Answer.Denied(
+                        new Response.Denied(
                                 "Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable"));
         assertThat(host("g1", FIRST, "shell", "nothing", ""))
-                .isEqualTo(new Answer.Missing("network nothing not found"));
-        assertThat(host("g1", FIRST, "shell", "host", "")).isEqualTo(new Answer.Missing("network host not found"));
-        assertThat(host("g1", FIRST, "shell", "small", "10.8.0.1")).isInstanceOf(Answer.Refused.class);
-        assertThat(host("g1", FIRST, "shell", "small", "10.7.1.2")).isInstanceOf(Answer.Done.class);
+                .isEqualTo(new Response.Missing("network nothing not found"));
+        assertThat(host("g1", FIRST, "shell", "host", "")).isEqualTo(new Response.Missing("network host not found"));
+        assertThat(host("g1", FIRST, "shell", "small", "10.8.0.1")).isInstanceOf(Response.Refused.class);
+        assertThat(host("g1", FIRST, "shell", "small", "10.7.1.2")).isInstanceOf(Response.Done.class);
         assertThat(host("g2", SECOND, "other", "small", "10.7.1.2"))
-                .isEqualTo(new Answer.Denied("Address already in use"));
+                .isEqualTo(new Response.Denied("Address already in use"));
         assertThat(host("g2", SECOND, "other", "small", ""))
-                .isEqualTo(new Answer.Unavailable("network small has no free address: 1 of 1 are in use"));
+                .isEqualTo(new Response.Unavailable("network small has no free address: 1 of 1 are in use"));
         assertThat(cluster.view.guests().size()).isOne();
     }
 
@@ -142,13 +142,13 @@ class GuestsTest {
         host("g1", FIRST, "shell", "back", "");
         Guest first = cluster.view.guests().require(new Id<>("g1"));
 
-        assertThat(host("g2", FIRST, "shell", "back", "")).isInstanceOf(Answer.Done.class);
+        assertThat(host("g2", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
 
         assertThat(cluster.view.guests().find(new Id<>("g1"))).isEmpty();
         Guest again = cluster.view.guests().require(new Id<>("g2"));
         assertThat(again.attachment()).isEqualTo(first.attachment());
         assertThat(again.attachment().addresses()).hasSize(2);
-        assertThat(host("g3", FIRST, "shell", "back", "10.7.0.77")).isInstanceOf(Answer.Done.class);
+        assertThat(host("g3", FIRST, "shell", "back", "10.7.0.77")).isInstanceOf(Response.Done.class);
         assertThat(address("g3")).isEqualTo("10.7.0.77/24");
         assertThat(cluster.view.guests().size()).isOne();
     }

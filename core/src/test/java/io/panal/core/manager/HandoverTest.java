@@ -39,7 +39,7 @@ class HandoverTest {
     /// The tasks that should stop but that their nodes are still ordered to run.
     private List<Task> kept() {
         return cluster.view.tasksOf(web).stream()
-                .filter(task -> !task.isWanted() && nodeOf(task).isUp && told(task) == TaskState.RUNNING)
+                .filter(task -> !task.isDesired() && nodeOf(task).isUp && told(task) == TaskState.RUNNING)
                 .toList();
     }
 
@@ -88,10 +88,10 @@ class HandoverTest {
     void anAcknowledgementOfFormerOrdersIsNotEnough() {
         cluster.settle();
         silent.acknowledges = false;
-        long former = silent.told.orElseThrow().generation();
+        long previous = silent.told.orElseThrow().generation();
         scaleDown();
 
-        cluster.hear(new ManagerEvent.Connected(silent.id, silent.session, former));
+        cluster.hear(new ManagerEvent.Connected(silent.id, silent.session, previous));
         cluster.settle();
 
         assertThat(kept()).hasSize(1);

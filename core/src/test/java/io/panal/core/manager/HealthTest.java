@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
@@ -130,8 +130,8 @@ class HealthTest {
                 read.meta().version().index(),
                 read.inRole(Node.Role.MANAGER).spec());
         assertThat(cluster.askAtOnce(List.of(update, update)))
-                .hasExactlyElementsOfTypes(Answer.Done.class, Answer.OutOfSequence.class);
-        assertThat(cluster.ask(update)).isInstanceOf(Answer.OutOfSequence.class);
+                .hasExactlyElementsOfTypes(Response.Done.class, Response.OutOfSequence.class);
+        assertThat(cluster.ask(update)).isInstanceOf(Response.OutOfSequence.class);
     }
 
     @Test

@@ -4,8 +4,8 @@ import static io.panal.core.manager.FakeCluster.MANAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.HostWishes;
 import io.panal.core.model.Id;
@@ -62,11 +62,11 @@ class HostWishesTest {
         allow(allowed == null ? "" : allowed);
         assertThat(cluster.tryCreate(wishing(label, json)))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class,
+                        Response.Refused.class,
                         refused -> assertThat(refused.why()).endsWith("type: panal swarm update --allow " + line));
 
         allow(line);
-        assertThat(cluster.tryCreate(wishing(label, json))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.tryCreate(wishing(label, json))).isInstanceOf(Response.Done.class);
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -80,11 +80,11 @@ class HostWishesTest {
             hooks | {"pre_start":[{}]}                          | a hook has no command
             hooks | {"pre_stop":[{"command":["a"],"image":"b"}]} | only pre_start has image
             """)
-    void whatNoServiceCanHaveIsRefused(String label, String json, String why) {
+    void whatNoServiceCanHaveIsRefused(String label, String json, String reason) {
         assertThat(cluster.tryCreate(wishing(label, json)))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class,
-                        refused -> assertThat(refused.why()).contains(why));
+                        Response.Refused.class,
+                        refused -> assertThat(refused.why()).contains(reason));
     }
 
     @Test

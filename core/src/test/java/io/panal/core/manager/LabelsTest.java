@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -111,7 +111,7 @@ class LabelsTest {
         assertThat(VolumeSettings.of(volume).method()).contains(VolumeSettings.Method.DUMP);
         assertThat(problems()).singleElement().asString().contains(key);
         assertThat(cluster.update(reader, mounting("reader", label)))
-                .isInstanceOf(Answer.Done.class)
+                .isInstanceOf(Response.Done.class)
                 .asString()
                 .contains(key);
     }

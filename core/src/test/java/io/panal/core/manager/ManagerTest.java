@@ -6,9 +6,9 @@ import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -123,7 +123,7 @@ class ManagerTest {
         Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
         cluster.settle();
 
-        assertThat(cluster.ask(new Command.RemoveService(web))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveService(web))).isInstanceOf(Response.Done.class);
         Id<Service> next = cluster.create(replicated("web", 1, "web:1"));
         cluster.settle();
 
@@ -331,7 +331,7 @@ class ManagerTest {
                                 ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 30000}]}"),
                         "")))
                 .isEqualTo(
-                        new Answer.Refused(
+                        new Response.Refused(
                                 "rpc error: code = InvalidArgument desc = port '30000' is already in use by service 'web' (service1) as an ingress port"));
     }
 
@@ -359,11 +359,11 @@ class ManagerTest {
         cluster.settle();
 
         cluster.fate = fate;
-        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isInstanceOf(Answer.Unavailable.class);
+        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isInstanceOf(Response.Unavailable.class);
         cluster.advance(Duration.ofSeconds(2));
 
         assertThat(cluster.running(web)).hasSize(fate == FakeCluster.Fate.LOST ? 2 : 4);
-        assertThat(cluster.update(web, replicated("web", 5, "web:1"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.update(web, replicated("web", 5, "web:1"))).isInstanceOf(Response.Done.class);
         cluster.settle();
         assertThat(cluster.running(web)).hasSize(5);
     }
@@ -390,7 +390,7 @@ class ManagerTest {
 
         cluster.largestBatch = 0;
 
-        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isEqualTo(Answers.TOO_LARGE);
+        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isEqualTo(Responses.TOO_LARGE);
     }
 
     @Test
@@ -398,7 +398,7 @@ class ManagerTest {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.largestEntryBytes = 50_000;
         String large = ", \"Labels\": {\"x\": \"%s\"}".formatted("x".repeat(60_000));
-        List<Answer> answers = cluster.askAtOnce(Stream.of(
+        List<Response> responses = cluster.askAtOnce(Stream.of(
                         replicated("first", 1, "web:1"),
                         replicated("before", 1, "web:1"),
                         replicated("large", 1, "web:1", large),
@@ -406,10 +406,11 @@ class ManagerTest {
                 .map(cluster::creating)
                 .toList());
 
-        assertThat(answers)
-                .extracting(Answer::getClass)
-                .containsExactly(Answer.Done.class, Answer.Done.class, Answers.TOO_LARGE.getClass(), Answer.Done.class);
-        assertThat(answers.get(2)).isEqualTo(Answers.TOO_LARGE);
+        assertThat(responses)
+                .extracting(Response::getClass)
+                .containsExactly(
+                        Response.Done.class, Response.Done.class, Responses.TOO_LARGE.getClass(), Response.Done.class);
+        assertThat(responses.get(2)).isEqualTo(Responses.TOO_LARGE);
         assertThat(cluster.view.services().all())
                 .extracting(service -> service.spec().name())
                 .containsExactlyInAnyOrder("first", "before", "after");
@@ -473,10 +474,10 @@ class ManagerTest {
                         manager.meta().version().index(),
                         new Node.NodeSpec("", java.util.Map.of(), Node.Role.WORKER, Node.Availability.ACTIVE))))
                 .isEqualTo(
-                        new Answer.Refused(
+                        new Response.Refused(
                                 "rpc error: code = FailedPrecondition desc = attempting to demote the last manager of the swarm"));
         assertThat(cluster.ask(new Command.RemoveNode(WORKER, false)))
-                .isEqualTo(new Answer.Refused(
+                .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = node node1 is not down and can't be removed"));
     }
 
@@ -486,7 +487,7 @@ class ManagerTest {
         Id<Service> web = cluster.create(replicated("web", 4, "web:1"));
         cluster.settle();
 
-        assertThat(cluster.ask(new Command.RemoveNode(WORKER, true))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(new Command.RemoveNode(WORKER, true))).isInstanceOf(Response.Done.class);
         cluster.advance(Duration.ofSeconds(1));
 
         assertThat(cluster.running(web)).hasSize(4);

@@ -3,8 +3,8 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Since;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
@@ -42,7 +42,7 @@ class MixedReleasesTest {
     @Test
     void whatANodeWouldReadPastIsRefusedUntilItIsUpgraded() {
         assertThat(MixedReleases.refusal(new Wish("job", "daily"), swarm("0.3.0", "0.2.9")))
-                .contains(new Answer.Unsupported(
+                .contains(new Response.Unsupported(
                         "this needs Panal 0.3.0 on all nodes, and node-2 runs 0.2.9: upgrade it first"));
         assertThat(MixedReleases.refusal(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
                 .isEmpty();

@@ -2,8 +2,8 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -36,7 +36,7 @@ class NodeAddressesTest {
                 .orElseThrow()
                 .network()
                 .known()) {
-            assertThat(cluster.ask(new Command.RemoveNetwork(network.id()))).isInstanceOf(Answer.Done.class);
+            assertThat(cluster.ask(new Command.RemoveNetwork(network.id()))).isInstanceOf(Response.Done.class);
         }
         assertThat(told()).containsExactly("192.168.0.1", "192.168.0.2");
 

@@ -2,9 +2,9 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
 import io.panal.core.store.Snapshot;
@@ -22,19 +22,19 @@ class RepetitionTest {
         return new Command.CreateConfig(new Id<>(id), new Config.ConfigSpec("cfg", Map.of(), "QQ==", Optional.empty()));
     }
 
-    private Answer again(Command command) {
+    private Response again(Command command) {
         assertThat(Repetition.isHarmless(command)).isTrue();
-        Answer last = cluster.ask(command);
+        Response last = cluster.ask(command);
         return Repetition.settled(command, last, cluster.view);
     }
 
     @Test
     void whatTheFirstAttemptHasMadeIsMadeOnce() {
-        Answer first = cluster.ask(create("cfgid"));
-        assertThat(first).isInstanceOf(Answer.Done.class);
+        Response first = cluster.ask(create("cfgid"));
+        assertThat(first).isInstanceOf(Response.Done.class);
         assertThat(again(create("cfgid")))
                 .isInstanceOfSatisfying(
-                        Answer.Done.class, done -> assertThat(done.id()).isEqualTo("cfgid"));
+                        Response.Done.class, done -> assertThat(done.id()).isEqualTo("cfgid"));
         assertThat(cluster.view.configs().all()).hasSize(1);
     }
 
@@ -45,16 +45,16 @@ class RepetitionTest {
         cluster.ask(new Command.RemoveConfig(ID));
         cluster.view = Snapshot.read(Snapshot.write(cluster.view));
 
-        assertThat(cluster.ask(create("cfgid"))).isInstanceOf(Answer.Conflict.class);
-        assertThat(again(create("cfgid"))).isEqualTo(new Answer.Done("cfgid", cluster.view.version(), List.of()));
+        assertThat(cluster.ask(create("cfgid"))).isInstanceOf(Response.Conflict.class);
+        assertThat(again(create("cfgid"))).isEqualTo(new Response.Done("cfgid", cluster.view.version(), List.of()));
         assertThat(cluster.view.configs().all()).isEmpty();
-        assertThat(cluster.ask(create("other"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.ask(create("other"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
     void aNameThatSomebodyElseHasTakenIsTaken() {
         cluster.ask(create("other"));
-        assertThat(again(create("cfgid"))).isInstanceOf(Answer.Conflict.class);
+        assertThat(again(create("cfgid"))).isInstanceOf(Response.Conflict.class);
     }
 
     @Test
@@ -62,7 +62,7 @@ class RepetitionTest {
         cluster.ask(create("cfgid"));
         cluster.ask(new Command.RemoveConfig(ID));
         assertThat(again(new Command.RemoveConfig(ID)))
-                .isEqualTo(new Answer.Done("cfgid", cluster.view.version(), List.of()));
+                .isEqualTo(new Response.Done("cfgid", cluster.view.version(), List.of()));
     }
 
     @Test
@@ -71,7 +71,7 @@ class RepetitionTest {
         var change = new Command.UpdateConfig(ID, version(), Map.of("colour", "blue"));
         cluster.ask(change);
         long changed = version();
-        assertThat(again(change)).isEqualTo(new Answer.Done("cfgid", changed, List.of()));
+        assertThat(again(change)).isEqualTo(new Response.Done("cfgid", changed, List.of()));
 
         cluster.ask(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
         // "Out of sequence" would say that the colour was never blue.

@@ -77,7 +77,7 @@ class RetriesTest {
             cluster.advance(Duration.ofSeconds(1));
 
             for (Task task : cluster.view.tasks().all()) {
-                if (task.isWanted() && !task.isAssigned()) {
+                if (task.isDesired() && !task.isAssigned()) {
                     waited++;
                     assertThat(couldGoOn(task, cluster))
                             .as("step %d: %s", step, task)
@@ -90,7 +90,7 @@ class RetriesTest {
 
     private static boolean couldGoOn(Task task, FakeCluster cluster) {
         return task.status().state() == TaskState.NEW
-                ? new Allocator(turn(cluster)).answersOtherwise(task)
+                ? new Allocator(turn(cluster)).respondsOtherwise(task)
                 : Scheduler.fitsOn(cluster.view.nodes().all(), cluster.view.revisionOf(task), cluster.view);
     }
 

@@ -3,8 +3,8 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
@@ -46,7 +46,7 @@ class RoutesTest {
                 name, 2, image, ", \"Labels\": {\"io.panal.https\": \"%s\"}%s".formatted(routes, more));
     }
 
-    private Answer set(Map<String, String> labels) {
+    private Response set(Map<String, String> labels) {
         Cluster now = cluster.view.cluster().orElseThrow();
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
         return cluster.ask(new Command.UpdateCluster(
@@ -70,7 +70,7 @@ class RoutesTest {
                 .toList();
     }
 
-    private Answer store(Certificate next) {
+    private Response store(Certificate next) {
         return cluster.ask(new Command.StoreCertificates(List.of(next), List.of()));
     }
 
@@ -86,7 +86,7 @@ class RoutesTest {
     private Certificate issued() {
         var renewal = new Certificate.Renewal(
                 Optional.of(cluster.now.plus(Duration.ofDays(4))), Optional.of(cluster.now.plus(Duration.ofHours(6))));
-        return Certificate.wanted("shop.example.com")
+        return Certificate.requested("shop.example.com")
                 .received(
                         new Certificate.Issued(DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
     }
@@ -102,7 +102,7 @@ class RoutesTest {
         cluster.update(web, FakeCluster.replicated("web", 2, "web:1"));
 
         assertThat(served()).containsExactly("a.test/api 2");
-        assertThat(cluster.tryCreate(routed("other", "a.test:81"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.tryCreate(routed("other", "a.test:81"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -134,7 +134,7 @@ class RoutesTest {
     @Test
     void theFirstPublishedPortReplacesTasksAsWithoutARoute() {
         Supplier<List<Boolean>> forRoutes = () -> cluster.settle().view.tasks().all().stream()
-                .filter(task -> task.isWanted())
+                .filter(task -> task.isDesired())
                 .map(task -> task.networksAttachments().getFirst().forRoutes())
                 .toList();
         Id<Service> web = cluster.create(routed("web", "a.test:80"));
@@ -153,7 +153,7 @@ class RoutesTest {
 
         assertThat(cluster.tryCreate(routed("other", "a.test:80")).toString()).contains("in use by service 'web'");
         assertThat(cluster.advance(Duration.ofMinutes(3)).tryCreate(routed("other", "a.test:80")))
-                .isInstanceOf(Answer.Done.class);
+                .isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -271,7 +271,7 @@ class RoutesTest {
         store(first);
         cluster.changeLeader();
 
-        assertThat(store(first)).as("by a former leader").isInstanceOf(Answer.OutOfSequence.class);
+        assertThat(store(first)).as("by a former leader").isInstanceOf(Response.OutOfSequence.class);
         assertThat(orders().https().certificates())
                 .containsExactly(new NetworkOrders.Served("shop.example.com", "pem"));
         assertThat(plan(Duration.ofHours(5)).inquire()).isEmpty();
@@ -315,7 +315,7 @@ class RoutesTest {
         cluster.create(routed("web", "a.test:80"));
         Instant made = cluster.now.plus(Duration.ofDays(100));
         var renewal = new Certificate.Renewal(Optional.of(made.plus(Duration.ofDays(60))), Optional.empty());
-        store(Certificate.wanted("a.test")
+        store(Certificate.requested("a.test")
                 .received(new Certificate.Issued(
                         "swarm", "pem", "this swarm", made.plus(CertificatePlan.LOCAL_VALIDITY), renewal)));
 

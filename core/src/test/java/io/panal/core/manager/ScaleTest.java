@@ -41,7 +41,7 @@ class ScaleTest {
 
         List<Assignment> after = node.told.orElseThrow().tasks();
         assertThat(after).hasSize(6);
-        assertThat(before).hasSize(5).allMatch(former -> after.stream().anyMatch(same -> same == former));
+        assertThat(before).hasSize(5).allMatch(previous -> after.stream().anyMatch(same -> same == previous));
     }
 
     @Test

@@ -8,8 +8,8 @@ import io.panal.core.api.ClusterEvents;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -110,11 +110,11 @@ class ScalingTest {
             a.b=c | 'Labels': {'io.panal.scale.max': '2'}, | "" | deploy.labels
             min=0 max=1 io.panal.https=a.test:80 | "" | 'EndpointSpec': {'Ports': [{'TargetPort': 80}]}, | cannot wake
             """)
-    void whatCannotWorkIsRefused(String labels, String container, String more, String why) {
+    void whatCannotWorkIsRefused(String labels, String container, String more, String reason) {
         assertThat(cluster.tryCreate(spec(labels, "web:1", container, more)))
-                .isInstanceOf(Answer.Refused.class)
+                .isInstanceOf(Response.Refused.class)
                 .asString()
-                .contains(why);
+                .contains(reason);
     }
 
     @Test
@@ -194,7 +194,7 @@ class ScalingTest {
                 .contains("its count is 3 and not 1");
         load(100, 30);
         assertThat(cluster.ask(new Command.UpdateService(web, read, usual("web:3"), false, "")))
-                .isInstanceOf(Answer.OutOfSequence.class);
+                .isInstanceOf(Response.OutOfSequence.class);
         assertThat(cluster.update(web, usual("web:2").withScaledCount(9)))
                 .asString()
                 .contains("5 and not 9");

@@ -3,8 +3,8 @@ package io.panal.core.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
@@ -173,16 +173,16 @@ class SchedulesTest {
             {"cron":"@daily"}     | {"Replicated": {}} | only jobs can have a schedule
             @daily                | {"GlobalJob": {}}  | label io.panal.schedule: write a JSON object
             """)
-    void aScheduleThatCannotBeKeptIsRefused(String schedule, String mode, String why) {
-        Answer answer = cluster.tryCreate(job("done:1", schedule, mode, 0));
-        assertThat(answer)
+    void aScheduleThatCannotBeKeptIsRefused(String schedule, String mode, String reason) {
+        Response response = cluster.tryCreate(job("done:1", schedule, mode, 0));
+        assertThat(response)
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class,
-                        refused -> assertThat(refused.why()).contains(why));
+                        Response.Refused.class,
+                        refused -> assertThat(refused.why()).contains(reason));
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"@daily\"}"));
         long version = cluster.service(job).meta().version().index();
         assertThat(cluster.ask(new Command.UpdateService(job, version, job("done:1", "@", JOB, 0), false, "")))
-                .isInstanceOf(Answer.Refused.class);
+                .isInstanceOf(Response.Refused.class);
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.panal.core.manager;
 import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
@@ -98,7 +98,7 @@ class UpdateTest {
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("rollback completed");
         assertThat(cluster.ask(new Command.UpdateService(
                         web, cluster.service(web).meta().version().index(), replicated("web", 3, "web:1"), true, "")))
-                .isEqualTo(new Answer.Refused(
+                .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = service service1 does not have a previous spec"));
     }
 
@@ -126,12 +126,13 @@ class UpdateTest {
         cluster.settle();
         long version = cluster.service(web).meta().version().index();
 
-        Answer first = cluster.ask(new Command.UpdateService(web, version, replicated("web", 2, "web:1"), false, ""));
-        Answer second = cluster.ask(new Command.UpdateService(web, version, replicated("web", 3, "web:1"), false, ""));
+        Response first = cluster.ask(new Command.UpdateService(web, version, replicated("web", 2, "web:1"), false, ""));
+        Response second =
+                cluster.ask(new Command.UpdateService(web, version, replicated("web", 3, "web:1"), false, ""));
 
-        assertThat(first).isInstanceOf(Answer.Done.class);
+        assertThat(first).isInstanceOf(Response.Done.class);
         assertThat(second)
-                .isEqualTo(new Answer.OutOfSequence("rpc error: code = Unknown desc = update out of sequence"));
+                .isEqualTo(new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence"));
     }
 
     @Test

@@ -2,12 +2,12 @@ package io.panal.core.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.member.Candidacy.Answer;
 import io.panal.core.member.Candidacy.Effect;
 import io.panal.core.member.Candidacy.Event;
 import io.panal.core.member.Candidacy.Forget;
 import io.panal.core.member.Candidacy.Look;
 import io.panal.core.member.Candidacy.ProbeLeader;
+import io.panal.core.member.Candidacy.Response;
 import io.panal.core.member.Candidacy.Role;
 import io.panal.core.member.Candidacy.Seen;
 import io.panal.core.member.Candidacy.StartElection;
@@ -40,27 +40,27 @@ class CandidacyTest {
 
     /// Returns the effects of an event, and answers each [Candidacy.Look].
     private List<Effect> hear(Event event) {
-        List<Effect> wanted = new ArrayList<>();
+        List<Effect> desired = new ArrayList<>();
         for (Effect effect : member.on(event, now)) {
             if (effect instanceof Forget) {
                 engine = leaderless();
             }
-            wanted.addAll(effect instanceof Look ? hear(engine) : List.of(effect));
+            desired.addAll(effect instanceof Look ? hear(engine) : List.of(effect));
         }
-        return wanted;
+        return desired;
     }
 
     /// Wakes the member at each time that it asks for.
     private List<Effect> pass(Duration time) {
         Instant end = now.plus(time);
-        List<Effect> wanted = new ArrayList<>();
+        List<Effect> desired = new ArrayList<>();
         while (member.wakeAt().filter(at -> !at.isAfter(end)).isPresent()) {
             Instant at = member.wakeAt().orElseThrow();
             now = at.isAfter(now) ? at : now;
-            wanted.addAll(hear(new Candidacy.Woken()));
+            desired.addAll(hear(new Candidacy.Woken()));
         }
         now = end;
-        return wanted;
+        return desired;
     }
 
     @Test
@@ -74,7 +74,7 @@ class CandidacyTest {
         hear(engine);
 
         assertThat(hear(new Candidacy.StreamEnded(A))).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.REFUSES)))
+        assertThat(hear(new Candidacy.LeaderProbed(A, Response.REFUSES)))
                 .containsExactly(new Forget(A), new StartElection());
     }
 
@@ -83,7 +83,7 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.LeaderProbed(A, Answer.LISTENS));
+        hear(new Candidacy.LeaderProbed(A, Response.LISTENS));
         assertThat(pass(Candidacy.PROBE_AGAIN)).containsExactly(new ProbeLeader(A));
         hear(new Candidacy.StreamBegan(A));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
@@ -94,9 +94,9 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.LeaderProbed(A, Answer.SILENT));
+        hear(new Candidacy.LeaderProbed(A, Response.SILENT));
         assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT)))
+        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT)))
                 .containsExactly(new Forget(A), new StartElection());
     }
 
@@ -104,11 +104,11 @@ class CandidacyTest {
     void noElectionStartsWhenTheLostLeaderReturns() {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
 
         engine = following(A, Duration.ZERO);
         assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
-        hear(new Candidacy.LeaderProbed(A, Answer.LISTENS));
+        hear(new Candidacy.LeaderProbed(A, Response.LISTENS));
         assertThat(pass(Duration.ofMinutes(1))).containsOnly(new ProbeLeader(A));
     }
 
@@ -117,7 +117,8 @@ class CandidacyTest {
         hear(engine);
 
         assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.LISTENS))).containsExactly(new Candidacy.AnswerPreVotes());
+        assertThat(hear(new Candidacy.LeaderProbed(A, Response.LISTENS)))
+                .containsExactly(new Candidacy.RespondToPreVotes());
     }
 
     @Test
@@ -125,10 +126,10 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.PreVoteAsked(C));
 
-        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT))).isEmpty();
+        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT))).isEmpty();
         assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
-        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT)))
-                .containsExactly(new Forget(A), new Candidacy.AnswerPreVotes());
+        assertThat(hear(new Candidacy.LeaderProbed(A, Response.SILENT)))
+                .containsExactly(new Forget(A), new Candidacy.RespondToPreVotes());
     }
 
     @Test
@@ -137,7 +138,7 @@ class CandidacyTest {
             engine = state;
             hear(engine);
 
-            assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Candidacy.AnswerPreVotes());
+            assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Candidacy.RespondToPreVotes());
         }
     }
 
@@ -148,7 +149,7 @@ class CandidacyTest {
         assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
         engine = following(A, Duration.ZERO);
         assertThat(hear(engine)).isEmpty();
-        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
     }
 
@@ -157,7 +158,7 @@ class CandidacyTest {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
 
         assertThat(pass(Candidacy.FIRST_TURN.minusMillis(1))).isEmpty();
         assertThat(pass(Duration.ofMillis(1))).containsExactly(new StartElection());
@@ -168,7 +169,7 @@ class CandidacyTest {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Response.REFUSES));
         pass(Candidacy.FIRST_TURN.minusMillis(1));
 
         hear(new Candidacy.VoteAsked(B));
@@ -245,13 +246,13 @@ class CandidacyTest {
     void aHopelessCandidateBlocksNoOtherElection() {
         engine = leaderless();
         hear(engine);
-        List<Effect> wanted = new ArrayList<>();
+        List<Effect> desired = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            wanted.addAll(pass(Candidacy.FIRST_TURN));
+            desired.addAll(pass(Candidacy.FIRST_TURN));
             hear(new Candidacy.VoteAsked(A));
         }
 
-        assertThat(wanted).contains(new StartElection());
+        assertThat(desired).contains(new StartElection());
     }
 
     @Test

@@ -13,25 +13,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyRotationTest {
     private static final long OLD = 1;
-    private static final long WANTED = 2;
+    private static final long DESIRED = 2;
 
     @Test
     void aKeyIsKnownToAllBeforeItIsUsedAndUsedBeforeTheOldOneGoes() {
         Keys keys = new Keys(0, 0, 0, OLD, true);
         List<Step> steps = new ArrayList<>();
-        for (Optional<Step> next = KeyRotation.next(keys, WANTED);
+        for (Optional<Step> next = KeyRotation.next(keys, DESIRED);
                 next.isPresent();
-                next = KeyRotation.next(keys, WANTED)) {
+                next = KeyRotation.next(keys, DESIRED)) {
             steps.add(next.get());
             keys = after(keys, next.get());
         }
 
-        assertThat(steps).containsExactly(new Step.Know(1, WANTED), new Step.Use(1), new Step.Settle(1));
+        assertThat(steps).containsExactly(new Step.Know(1, DESIRED), new Step.Use(1), new Step.Settle(1));
     }
 
     @Test
     void aMemberThatHasNotHeardOfTheKeyHoldsItUp() {
-        assertThat(KeyRotation.next(new Keys(1, 0, 0, WANTED, false), WANTED)).isEmpty();
+        assertThat(KeyRotation.next(new Keys(1, 0, 0, DESIRED, false), DESIRED)).isEmpty();
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.panal.core.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Repetition;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.LeaderRequest.Ask;
 import io.panal.core.member.LeaderRequest.AwaitLeader;
 import io.panal.core.member.LeaderRequest.AwaitView;
@@ -24,7 +24,7 @@ class LeaderRequestTest {
     private static final Instant DEADLINE = BEGIN.plusSeconds(20);
     private static final Command HARMLESS = new Command.RemoveService(new Id<>("web"));
     private static final Command ONCE = new Command.FarewellNode(new Id<>("node"));
-    private static final Answer MISSING = new Answer.Missing("service web not found");
+    private static final Response MISSING = new Response.Missing("service web not found");
 
     private Instant now = BEGIN;
     private LeaderRequest request = LeaderRequest.toDo(HARMLESS, DEADLINE);
@@ -35,7 +35,7 @@ class LeaderRequestTest {
 
     @Test
     void anAnswerIsGivenWhenThisManagersViewShowsIt() {
-        Answer done = new Answer.Done("web", 7, List.of());
+        Response done = new Response.Done("web", 7, List.of());
 
         assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new Ask(Optional.of(HARMLESS)));
         assertThat(hear(new LeaderRequest.Answered(done))).isEqualTo(new AwaitView(7, DEADLINE));
@@ -63,7 +63,7 @@ class LeaderRequestTest {
         assertThat(hear(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
         assertThat(hear(new LeaderRequest.Viewed(View.EMPTY)))
                 .isInstanceOfSatisfying(
-                        End.class, end -> assertThat(end.answer()).isInstanceOf(Answer.Done.class));
+                        End.class, end -> assertThat(end.response()).isInstanceOf(Response.Done.class));
     }
 
     @Test
@@ -82,7 +82,7 @@ class LeaderRequestTest {
         request = LeaderRequest.toDo(ONCE, DEADLINE);
         hear(new LeaderRequest.Begun());
 
-        assertThat(hear(new LeaderRequest.Lost())).isEqualTo(new End(Answers.NO_LEADER));
+        assertThat(hear(new LeaderRequest.Lost())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
@@ -91,7 +91,7 @@ class LeaderRequestTest {
 
         assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new Ask(Optional.empty()));
         assertThat(hear(new LeaderRequest.Confirmed(5))).isEqualTo(new AwaitView(5, DEADLINE));
-        assertThat(hear(new LeaderRequest.Viewed(View.EMPTY))).isEqualTo(new End(Answers.NO_LEADER));
+        assertThat(hear(new LeaderRequest.Viewed(View.EMPTY))).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
@@ -101,7 +101,7 @@ class LeaderRequestTest {
         hear(new LeaderRequest.NotLed(false));
         now = DEADLINE;
 
-        assertThat(hear(new LeaderRequest.Waited())).isEqualTo(new End(Answers.NO_LEADER));
+        assertThat(hear(new LeaderRequest.Waited())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
@@ -109,11 +109,11 @@ class LeaderRequestTest {
         LeaderRequest.Halted alone = new LeaderRequest.Halted("the disk is full", true);
         LeaderRequest.Halted one = new LeaderRequest.Halted("the disk is full", false);
 
-        assertThat(hear(alone)).isEqualTo(new End(new Answer.Unavailable("the disk is full")));
+        assertThat(hear(alone)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
         request = LeaderRequest.toCatchUp(DEADLINE);
-        assertThat(hear(one)).isEqualTo(new End(new Answer.Unavailable("the disk is full")));
+        assertThat(hear(one)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
         assertThat(hear(alone))
                 .isInstanceOfSatisfying(
-                        End.class, end -> assertThat(end.answer()).isInstanceOf(Answer.Done.class));
+                        End.class, end -> assertThat(end.response()).isInstanceOf(Response.Done.class));
     }
 }

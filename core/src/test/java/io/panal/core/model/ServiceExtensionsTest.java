@@ -79,9 +79,9 @@ class ServiceExtensionsTest {
             io.panal.host       | {"Privileged":"yes"}                | "Privileged" has a value of the wrong type
             io.panal.host       | {"Binds":["/:/host"]}               | "Binds" is unknown
             """)
-    void aLabelThatSaysMoreOrOtherThingsIsRefused(String label, String text, String why) {
+    void aLabelThatSaysMoreOrOtherThingsIsRefused(String label, String text, String reason) {
         assertThat(Settings.ofService(Map.of(label, text)).errors().getFirst().message())
-                .contains(why);
+                .contains(reason);
     }
 
     /// A spec may be older than the checks of new ones, and a leader that cannot read one would stop.

@@ -67,9 +67,9 @@ class CronTest {
             0 0 31 2 *    |             | never runs
             @daily        | Madrid      | "Madrid" is not a time zone
             """)
-    void whatSaysNoTimeIsRefused(String expression, @Nullable String zone, String why) {
+    void whatSaysNoTimeIsRefused(String expression, @Nullable String zone, String reason) {
         assertThatThrownBy(() -> Cron.of(expression, zone == null ? "" : zone))
                 .isInstanceOf(Cron.Malformed.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 }

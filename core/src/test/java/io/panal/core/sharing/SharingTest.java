@@ -178,7 +178,7 @@ class SharingTest {
         Id<Node> builder = node("builder");
         Id<Node> worker = worker("worker");
         Task task = view.tasksOn(worker).iterator().next();
-        put(new Change.Put(task.wanted(TaskState.SHUTDOWN)));
+        put(new Change.Put(task.withDesiredState(TaskState.SHUTDOWN)));
 
         seek(worker, 1);
 

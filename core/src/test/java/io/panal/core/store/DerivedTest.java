@@ -109,7 +109,7 @@ class DerivedTest {
         } else if (!task.isAssigned()) {
             draft.put(task.assignedTo(any("node"), NOW));
         } else if (chance.nextInt(3) == 0) {
-            draft.put(task.wanted(task.isWanted() ? TaskState.SHUTDOWN : TaskState.REMOVE));
+            draft.put(task.withDesiredState(task.isDesired() ? TaskState.SHUTDOWN : TaskState.REMOVE));
         } else {
             TaskState next = List.of(TaskState.RUNNING, TaskState.FAILED, TaskState.COMPLETE)
                     .get(chance.nextInt(3));
@@ -137,7 +137,7 @@ class DerivedTest {
         same(
                 view.tasksWaiting(List.of()),
                 all.stream()
-                        .filter(task -> task.isWanted() && !task.isAssigned())
+                        .filter(task -> task.isDesired() && !task.isAssigned())
                         .toList());
         same(
                 view.loads().ranking(),
@@ -187,13 +187,13 @@ class DerivedTest {
                 .toList();
         Load load = Load.none(node);
         for (Task task : held) {
-            load = load.moved(Reservation.of(view.revisionOf(task)), 1, task.isWanted() ? 1 : 0);
+            load = load.moved(Reservation.of(view.revisionOf(task)), 1, task.isDesired() ? 1 : 0);
         }
         assertThat(view.loads().of(node)).isEqualTo(load);
         for (int i = 0; i < MOST; i++) {
             Id<Service> service = new Id<>("service" + i);
             assertThat(view.loads().share(service, node)).isEqualTo((int) held.stream()
-                    .filter(task -> task.isWanted() && task.serviceId().equals(service))
+                    .filter(task -> task.isDesired() && task.serviceId().equals(service))
                     .count());
         }
     }

@@ -26,12 +26,14 @@ class SortedTest {
             int value = chance.nextInt(within);
             // The set grows at first, and is empty in the end.
             boolean puts = chance.nextInt(20_000) > step;
-            Sorted<Integer> former = sorted;
-            int formerSize = expected.size();
+            Sorted<Integer> previous = sorted;
+            int previousSize = expected.size();
             sorted = changed(sorted, value, puts);
             boolean isOther = puts ? expected.add(value) : expected.remove(value);
-            assertThat(former.size()).isEqualTo(formerSize);
-            assertThat(sorted.size()).isEqualTo(expected.size()).isEqualTo(formerSize + (isOther ? puts ? 1 : -1 : 0));
+            assertThat(previous.size()).isEqualTo(previousSize);
+            assertThat(sorted.size())
+                    .isEqualTo(expected.size())
+                    .isEqualTo(previousSize + (isOther ? puts ? 1 : -1 : 0));
             assertThat(sorted.find(ORDER.of(value)).isPresent()).isEqualTo(puts);
             if (step % 500 == 0) {
                 assertThat(sorted.all()).containsExactlyElementsOf(expected);
@@ -65,7 +67,7 @@ class SortedTest {
         Sorted<Integer> sorted = Sorted.by(ORDER);
         for (int round = 0; round < 200; round++) {
             List<Integer> before = List.copyOf(expected);
-            Sorted<Integer> former = sorted;
+            Sorted<Integer> previous = sorted;
             Sorted.Editor<Integer> editor = sorted.edit();
             int range = 1 + chance.nextInt(most);
             int from = chance.nextInt(most);
@@ -78,7 +80,7 @@ class SortedTest {
             }
             sorted = editor.done();
 
-            assertThat(List.copyOf(former.all())).isEqualTo(before);
+            assertThat(List.copyOf(previous.all())).isEqualTo(before);
             assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
             assertThat(sorted.find(ORDER.of(from)).isPresent()).isEqualTo(expected.contains(from));
             assertThat(sorted.in(new Sorted.Place<>(0, 2L * most, element -> element < from ? 0 : 1)))

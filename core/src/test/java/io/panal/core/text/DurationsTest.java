@@ -51,9 +51,9 @@ class DurationsTest {
             1 s      | unknown unit " s" in duration
             1e3s     | unknown unit "e" in duration
             """)
-    void anythingElseIsRefusedInGosWords(String text, String why) {
+    void anythingElseIsRefusedInGosWords(String text, String reason) {
         assertThat(Durations.parse(text)).isEmpty();
-        assertThat(Durations.refusal(text)).contains("time: %s \"%s\"".formatted(why, text));
+        assertThat(Durations.refusal(text)).contains("time: %s \"%s\"".formatted(reason, text));
     }
 
     @ParameterizedTest(name = "{0} s ago: {1}")

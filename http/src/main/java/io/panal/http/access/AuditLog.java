@@ -112,13 +112,13 @@ public final class AuditLog {
             }
             failure = "";
         } catch (IOException full) {
-            String why = "the audit log %s cannot be written: %s".formatted(directory, full.getMessage());
+            String reason = "the audit log %s cannot be written: %s".formatted(directory, full.getMessage());
             if (failure.isEmpty()) {
-                LOG.log(WARNING, why);
+                LOG.log(WARNING, reason);
             }
-            failure = why;
+            failure = reason;
         }
-        return Optional.of(failure).filter(why -> !why.isEmpty());
+        return Optional.of(failure).filter(reason -> !reason.isEmpty());
     }
 
     /// Not by a channel, which the interrupt of a client that has left would close.
@@ -144,24 +144,24 @@ public final class AuditLog {
     }
 
     /// The last lines that are wanted, oldest first.
-    public List<AuditLine> read(Predicate<AuditLine> wanted, int count) throws IOException {
+    public List<AuditLine> read(Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found;
         synchronized (this) {
-            found = new ArrayList<>(waiting.stream().filter(wanted).toList());
+            found = new ArrayList<>(waiting.stream().filter(matches).toList());
         }
-        found.addAll(read(CHANGES, wanted, count));
-        found.addAll(read(REFUSALS, wanted, count));
+        found.addAll(read(CHANGES, matches, count));
+        found.addAll(read(REFUSALS, matches, count));
         found.sort(Comparator.comparing(AuditLine::time));
         return found.subList(Math.max(0, found.size() - count), found.size());
     }
 
-    private List<AuditLine> read(String name, Predicate<AuditLine> wanted, int count) throws IOException {
+    private List<AuditLine> read(String name, Predicate<AuditLine> matches, int count) throws IOException {
         List<AuditLine> found = new ArrayList<>();
         for (int age = 0; age < FILES && found.size() < count; age++) {
             Deque<AuditLine> last = new ArrayDeque<>();
             try (Stream<String> lines =
                     Files.exists(file(name, age)) ? Files.lines(file(name, age), ISO_8859_1) : Stream.empty()) {
-                lines.flatMap(AuditLog::parsed).filter(wanted).forEach(line -> {
+                lines.flatMap(AuditLog::parsed).filter(matches).forEach(line -> {
                     last.add(line);
                     if (last.size() > count) {
                         last.remove();

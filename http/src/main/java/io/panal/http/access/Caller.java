@@ -3,7 +3,7 @@ package io.panal.http.access;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.panal.core.access.Operation;
-import io.panal.core.access.Sight;
+import io.panal.core.access.Visibility;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.User;
@@ -63,13 +63,13 @@ public final class Caller {
     /// Trims an answer, or an element of a list, to what the present caller may see.
     ///
     /// @return empty if that is nothing
-    public static Optional<Object> shown(Object answer) {
-        Optional<Sight> sight = CURRENT.isBound() ? current().sight() : Optional.empty();
-        if (sight.isEmpty()) {
-            return Optional.of(answer);
+    public static Optional<Object> shown(Object response) {
+        Optional<Visibility> visibility = CURRENT.isBound() ? current().visibility() : Optional.empty();
+        if (visibility.isEmpty()) {
+            return Optional.of(response);
         }
-        JsonNode tree = answer instanceof JsonNode json ? json : Codec.JSON.tree(answer);
-        return sight.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
+        JsonNode tree = response instanceof JsonNode json ? json : Codec.JSON.tree(response);
+        return visibility.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
     }
 
     /// A few bytes of JSON can become an object of hundreds, so a user's body is measured before it is parsed.
@@ -112,8 +112,9 @@ public final class Caller {
         return view;
     }
 
-    public Optional<Sight> sight() {
-        return limited().map(known -> new Sight(known, known.rights(), view.orElseThrow()).withFilters(labelFilters));
+    public Optional<Visibility> visibility() {
+        return limited()
+                .map(known -> new Visibility(known, known.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
     /// The caller's name, as in [AuditLine#user].

@@ -2,8 +2,8 @@ package io.panal.http.access;
 
 import io.panal.core.access.Deployer;
 import io.panal.core.access.Operation;
-import io.panal.core.access.Sight;
 import io.panal.core.access.Stacks;
+import io.panal.core.access.Visibility;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.api.Filters;
@@ -99,7 +99,7 @@ public final class Gate {
                                 }
                                 User _ = identify(caller, Optional.of(confirm()));
                                 open.add(caller);
-                                endpoint.answer(allowed(caller));
+                                endpoint.respond(allowed(caller));
                             } finally {
                                 open.remove(caller);
                                 counts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
@@ -136,13 +136,13 @@ public final class Gate {
                 .orElseThrow(() -> new HttpRefusal(
                         401, "this port needs a user's key: an administrator makes one with `panal user add`"));
         caller.identified(view.flatMap(current -> current.userWithKey(key)), view);
-        Optional<String> why = caller.user()
+        Optional<String> reason = caller.user()
                 .map(user -> user.refusal(Instant.now()))
                 .orElseGet(() -> Optional.of(
                         "the key %.12s is unknown to this swarm, or was replaced: ask an administrator for a new one"
                                 .formatted(key)));
-        if (why.isPresent()) {
-            throw new HttpRefusal(401, why.get());
+        if (reason.isPresent()) {
+            throw new HttpRefusal(401, reason.get());
         }
         return caller.user().orElseThrow();
     }
@@ -210,7 +210,7 @@ public final class Gate {
 
     private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
-        Sight sight = caller.sight().orElseThrow();
+        Visibility visibility = caller.visibility().orElseThrow();
         Operation.Right right = right(caller);
         if (right == Operation.Right.ADMIN || right == Operation.Right.HIDDEN) {
             throw new HttpRefusal(
@@ -223,7 +223,7 @@ public final class Gate {
         Operation.Subject subject = caller.operation().orElseThrow().subject();
         if (subject != Operation.Subject.NONE
                 && !asked.isEmpty()
-                && object.filter(sight::sees).isEmpty()) {
+                && object.filter(visibility::sees).isEmpty()) {
             caller.isDenied = object.isPresent();
             throw new HttpRefusal(
                     404,
@@ -231,11 +231,11 @@ public final class Gate {
                             ? "No such container: " + asked
                             : "%s %s not found".formatted(subject.name().toLowerCase(Locale.ROOT), asked));
         }
-        Optional<String> why = right != Operation.Right.DEPLOY
+        Optional<String> reason = right != Operation.Right.DEPLOY
                 ? Optional.empty()
-                : object.flatMap(new Deployer(user, sight.view())::ofUse);
-        if (why.isPresent()) {
-            throw new HttpRefusal(403, why.get());
+                : object.flatMap(new Deployer(user, visibility.view())::ofUse);
+        if (reason.isPresent()) {
+            throw new HttpRefusal(403, reason.get());
         }
         if (right == Operation.Right.DEPLOY && user.rights().deploy().isEmpty()) {
             throw new HttpRefusal(
@@ -250,7 +250,7 @@ public final class Gate {
         caller.call.exchange().whenAnswered(status -> write(caller, status));
         try {
             boolean _ = ScopedValue.where(Caller.CURRENT, caller).call(() -> {
-                endpoint.answer(caller.call);
+                endpoint.respond(caller.call);
                 return true;
             });
         } catch (HttpRefusal refused) {

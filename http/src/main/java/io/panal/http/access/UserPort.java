@@ -78,28 +78,28 @@ public final class UserPort implements AutoCloseable {
     /// @return whether it should be open
     public synchronized boolean follow() {
         Optional<View> view = isClosed ? Optional.empty() : state.copy();
-        Optional<Served> wanted = view.flatMap(View::userAuthority)
+        Optional<Served> desired = view.flatMap(View::userAuthority)
                 .map(authority -> new Served(
                         authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
         try {
-            if (wanted.isEmpty()) {
+            if (desired.isEmpty()) {
                 stop();
-            } else if (!wanted.equals(served)) {
-                serve(wanted.get());
+            } else if (!desired.equals(served)) {
+                serve(desired.get());
             }
             problem = Optional.empty();
         } catch (IOException failed) {
             problem = Optional.of("users cannot reach this manager: " + failed.getMessage());
             stop();
         }
-        return wanted.isPresent();
+        return desired.isPresent();
     }
 
-    private void serve(Served wanted) throws IOException {
+    private void serve(Served desired) throws IOException {
         var authority = new TlsContexts.CertifiedKey(
-                Pem.certificates(wanted.authority().certificate()),
-                Pem.key(wanted.authority().key()));
-        var hosts = Stream.of(wanted.addresses(), wanted.authority().hosts(), List.of("localhost", "127.0.0.1"))
+                Pem.certificates(desired.authority().certificate()),
+                Pem.key(desired.authority().key()));
+        var hosts = Stream.of(desired.addresses(), desired.authority().hosts(), List.of("localhost", "127.0.0.1"))
                 .flatMap(List::stream)
                 .filter(name -> name.matches("[\\w.:-]+"))
                 .distinct()
@@ -108,8 +108,8 @@ public final class UserPort implements AutoCloseable {
         server.orElseThrow()
                 .listenForAnyKey(
                         new InetSocketAddress(User.PORT),
-                        Certificates.server(hosts, authority, wanted.day().plus(VALIDITY)));
-        served = Optional.of(wanted);
+                        Certificates.server(hosts, authority, desired.day().plus(VALIDITY)));
+        served = Optional.of(desired);
         changed.release();
         host.firewall().accept(Optional.of(User.PORT));
     }

@@ -84,7 +84,7 @@ final class RegistrySession {
 
     private boolean asksAgain(Call call, List<LoginChallenge> challenges, Optional<String> shown) throws IOException {
         try {
-            return login.answer(challenges, shown);
+            return login.respond(challenges, shown);
         } catch (RegistryException failure) {
             String told = RegistryTransport.told(request(call, Optional.empty())
                     .method(call.method(), BodyPublishers.noBody())

@@ -99,8 +99,8 @@ public final class Repository {
 
     private static Digest digest(String selector, byte[] bytes) {
         try {
-            Digest wanted = Digest.parse(selector);
-            return wanted.matches(wanted.hasher().digest(bytes)) ? wanted : Digest.of(bytes);
+            Digest expected = Digest.parse(selector);
+            return expected.matches(expected.hasher().digest(bytes)) ? expected : Digest.of(bytes);
         } catch (InvalidReferenceException impossible) {
             throw new IllegalStateException("a valid digest cannot be parsed: " + selector, impossible);
         }

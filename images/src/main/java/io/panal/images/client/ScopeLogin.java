@@ -53,7 +53,7 @@ final class ScopeLogin {
     /// @param refused the `Authorization` header that the registry did not accept
     /// @return whether to repeat the request
     /// @throws RegistryException if we have no credentials, or the token server refuses them
-    boolean answer(List<LoginChallenge> challenges, Optional<String> refused) throws IOException {
+    boolean respond(List<LoginChallenge> challenges, Optional<String> refused) throws IOException {
         synchronized (this) {
             if (!header.equals(refused)) {
                 return true;

@@ -22,7 +22,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     private sealed interface Signal {
         record Data(List<ByteBuffer> buffers) implements Signal {}
 
-        record Failed(Throwable why) implements Signal {}
+        record Failed(Throwable reason) implements Signal {}
 
         record Finished() implements Signal {}
     }
@@ -55,8 +55,8 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
     }
 
     @Override
-    public void onError(Throwable why) {
-        signals.add(new Signal.Failed(why));
+    public void onError(Throwable reason) {
+        signals.add(new Signal.Failed(reason));
     }
 
     @Override
@@ -92,9 +92,9 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
                     from.request(1);
                 }
             }
-            case Signal.Failed(Throwable why) -> {
+            case Signal.Failed(Throwable reason) -> {
                 isFinished = true;
-                throw new IOException("unexpected EOF", why);
+                throw new IOException("unexpected EOF", reason);
             }
             case Signal.Finished() -> isFinished = true;
         }

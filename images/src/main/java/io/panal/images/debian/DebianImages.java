@@ -76,8 +76,10 @@ public final class DebianImages {
         }
         OciLayout image = image(recipe.get(), cache, progress);
         String version = image.image().descriptor().annotations().getOrDefault(VERSION, "");
-        String wanted = tag.replaceFirst("-?(jdk|jre|bookworm|trixie|slim|stable)\\b.*", "");
-        if (wanted.isEmpty() || wanted.equals("latest") || version.matches(Pattern.quote(wanted) + "([^0-9].*)?")) {
+        String requested = tag.replaceFirst("-?(jdk|jre|bookworm|trixie|slim|stable)\\b.*", "");
+        if (requested.isEmpty()
+                || requested.equals("latest")
+                || version.matches(Pattern.quote(requested) + "([^0-9].*)?")) {
             return Optional.of(image);
         }
         throw new IOException("no public registry answers, and for %s only version %s is available here, not %s"

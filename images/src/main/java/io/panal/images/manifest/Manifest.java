@@ -53,8 +53,8 @@ public sealed interface Manifest {
         }
 
         /// The image that fits the platform best.
-        public Optional<Descriptor> matching(Platform wanted) {
-            return wanted.best(manifests, Descriptor::platform);
+        public Optional<Descriptor> matching(Platform requested) {
+            return requested.best(manifests, Descriptor::platform);
         }
     }
 

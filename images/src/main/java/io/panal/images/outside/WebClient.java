@@ -117,12 +117,12 @@ public final class WebClient implements AutoCloseable {
         };
     }
 
-    private static <T> T await(CompletableFuture<T> answer, BooleanSupplier isStalled)
+    private static <T> T await(CompletableFuture<T> response, BooleanSupplier isStalled)
             throws IOException, InterruptedException, ExecutionException {
         try {
             while (true) {
                 try {
-                    return answer.get(1, TimeUnit.SECONDS);
+                    return response.get(1, TimeUnit.SECONDS);
                 } catch (TimeoutException waiting) {
                     if (isStalled.getAsBoolean()) {
                         throw new IOException("i/o timeout", waiting);
@@ -130,8 +130,8 @@ public final class WebClient implements AutoCloseable {
                 }
             }
         } finally {
-            if (!answer.isDone()) {
-                answer.cancel(true);
+            if (!response.isDone()) {
+                response.cancel(true);
             }
         }
     }

@@ -28,13 +28,13 @@ public record Digest(String algorithm, String hex) {
         }
         int colon = text.indexOf(':');
         Digest digest = new Digest(text.substring(0, colon), text.substring(colon + 1));
-        int wanted = switch (digest.algorithm) {
+        int expected = switch (digest.algorithm) {
             case "sha256" -> 64;
             case "sha384" -> 96;
             case "sha512" -> 128;
             default -> throw new InvalidReferenceException("unsupported digest algorithm");
         };
-        if (digest.hex.length() != wanted) {
+        if (digest.hex.length() != expected) {
             throw new InvalidReferenceException("invalid checksum digest length");
         }
         if (!LOWER_HEX.matcher(digest.hex).matches()) {

@@ -97,8 +97,8 @@ final class Arrivals implements AutoCloseable {
         }
     }
 
-    private static void missed(String path, String tag, String why) {
-        LOG.log(Level.INFO, () -> "image not mirrored path=%s tag=%s reason=%s".formatted(path, tag, why));
+    private static void missed(String path, String tag, String reason) {
+        LOG.log(Level.INFO, () -> "image not mirrored path=%s tag=%s reason=%s".formatted(path, tag, reason));
     }
 
     private boolean isHere(String path, String tag) throws IOException {

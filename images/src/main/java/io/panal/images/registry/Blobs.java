@@ -83,7 +83,7 @@ final class Blobs {
                 "max-age=31536000");
         Matcher asked = ASKED_RANGE.matcher(exchange.header("Range"));
         if (!asked.matches() || (asked.group(1).isEmpty() && asked.group(2).isEmpty())) {
-            exchange.answerFile(200, headers, file, 0, size);
+            exchange.respondWithFile(200, headers, file, 0, size);
             return;
         }
         boolean isTail = asked.group(1).isEmpty();
@@ -95,13 +95,13 @@ final class Blobs {
         }
         Map<String, String> ranged = new HashMap<>(headers);
         ranged.put("Content-Range", "bytes %d-%d/%d".formatted(from, last, size));
-        exchange.answerFile(206, ranged, file, from, last - from + 1);
+        exchange.respondWithFile(206, ranged, file, from, last - from + 1);
     }
 
     private void accepted(RegistryExchange exchange, int status, String name, String id)
             throws IOException, RegistryFailure {
         long length = storage.uploads().length(id);
-        exchange.answer(
+        exchange.respond(
                 status,
                 Map.of(
                         "Location", "/v2/" + name + "/blobs/uploads/" + id,
@@ -110,7 +110,7 @@ final class Blobs {
     }
 
     private static void created(RegistryExchange exchange, String name, Digest digest) throws IOException {
-        exchange.answer(
+        exchange.respond(
                 201,
                 Map.of("Location", "/v2/" + name + "/blobs/" + digest, "Docker-Content-Digest", digest.toString()));
     }

@@ -31,19 +31,20 @@ record RegistryExchange(Exchange http) {
         return http.body();
     }
 
-    void answer(int status, Map<String, String> headers) throws IOException {
-        answer(status, headers, new byte[0]);
+    void respond(int status, Map<String, String> headers) throws IOException {
+        respond(status, headers, new byte[0]);
     }
 
     /// Answers with a small body; for HEAD only with its length.
-    void answer(int status, Map<String, String> headers, byte[] content) throws IOException {
-        headers.forEach(http::answerHeader);
+    void respond(int status, Map<String, String> headers, byte[] content) throws IOException {
+        headers.forEach(http::responseHeader);
         http.respond(status, "", content);
     }
 
     /// Answers with a part of a file; for HEAD only with its length.
-    void answerFile(int status, Map<String, String> headers, Path file, long from, long length) throws IOException {
-        headers.forEach(http::answerHeader);
+    void respondWithFile(int status, Map<String, String> headers, Path file, long from, long length)
+            throws IOException {
+        headers.forEach(http::responseHeader);
         http.respondFile(status, file, from, length);
     }
 }

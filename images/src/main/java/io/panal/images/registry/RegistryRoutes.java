@@ -73,7 +73,7 @@ final class RegistryRoutes implements Handler {
         try {
             route(exchange);
         } catch (RegistryFailure failure) {
-            answer(exchange, failure.code().status, failure.code().name(), failure.code().words, failure.detail());
+            respond(exchange, failure.code().status, failure.code().name(), failure.code().words, failure.detail());
         } catch (ClientGoneException | HttpRefusal | InterruptedIOException ofTheServer) {
             throw ofTheServer;
         } catch (ClosedByInterruptException _) {
@@ -87,7 +87,7 @@ final class RegistryRoutes implements Handler {
                     () -> "request failed method=%s path=%s reason=%s"
                             .formatted(exchange.method(), exchange.path(), failure));
             // Clients show the message, but not the detail.
-            answer(exchange, 500, "UNKNOWN", "the registry failed: " + failure.getMessage(), exchange.path());
+            respond(exchange, 500, "UNKNOWN", "the registry failed: " + failure.getMessage(), exchange.path());
         }
     }
 
@@ -114,7 +114,7 @@ final class RegistryRoutes implements Handler {
 
     private void hello(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
         only(exchange, "GET", "HEAD");
-        exchange.answer(200, Map.of("Content-Type", JSON), "{}".getBytes(StandardCharsets.UTF_8));
+        exchange.respond(200, Map.of("Content-Type", JSON), "{}".getBytes(StandardCharsets.UTF_8));
     }
 
     private void catalog(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
@@ -142,7 +142,7 @@ final class RegistryRoutes implements Handler {
                 String digest = selector.contains(":")
                         ? selector
                         : manifest.descriptor().digest().toString();
-                exchange.answer(
+                exchange.respond(
                         200,
                         Map.of(
                                 "Content-Type",
@@ -156,7 +156,7 @@ final class RegistryRoutes implements Handler {
             case "PUT" -> putManifest(exchange, name, selector);
             case "DELETE" -> {
                 storage.deleteManifest(name, selector);
-                exchange.answer(202, Map.of());
+                exchange.respond(202, Map.of());
             }
             default -> throw new RegistryFailure(RegistryFailure.Code.UNSUPPORTED, exchange.method());
         }
@@ -186,7 +186,7 @@ final class RegistryRoutes implements Handler {
         manifest.subject()
                 .ifPresent(
                         subject -> headers.put("OCI-Subject", subject.digest().toString()));
-        exchange.answer(201, headers);
+        exchange.respond(201, headers);
     }
 
     private static Manifest parse(byte[] bytes, String contentType) throws RegistryFailure {
@@ -204,7 +204,7 @@ final class RegistryRoutes implements Handler {
             case "PUT" -> blobs.commit(exchange, name, id, Blobs.digest(exchange.parameter("digest")));
             case "DELETE" -> {
                 storage.uploads().cancel(id);
-                exchange.answer(204, Map.of());
+                exchange.respond(204, Map.of());
             }
             default -> throw new RegistryFailure(RegistryFailure.Code.UNSUPPORTED, exchange.method());
         }
@@ -216,7 +216,7 @@ final class RegistryRoutes implements Handler {
             case "GET", "HEAD" -> blobs.read(exchange, name, digest);
             case "DELETE" -> {
                 storage.deleteBlob(name, digest);
-                exchange.answer(202, Map.of());
+                exchange.respond(202, Map.of());
             }
             default -> throw new RegistryFailure(RegistryFailure.Code.UNSUPPORTED, exchange.method());
         }
@@ -225,18 +225,18 @@ final class RegistryRoutes implements Handler {
     private void referrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
         only(exchange, "GET");
         Digest subject = Blobs.digest(text);
-        String wanted = exchange.parameter("artifactType");
+        String requested = exchange.parameter("artifactType");
         List<Map<String, Object>> descriptors = storage.listReferrers(name, subject).stream()
-                .filter(one -> wanted.isEmpty() || one.artifactType().equals(wanted))
+                .filter(one -> requested.isEmpty() || one.artifactType().equals(requested))
                 .map(RegistryRoutes::descriptor)
                 .toList();
         Map<String, String> headers = new HashMap<>(Map.of("Content-Type", MediaType.OCI_INDEX));
-        if (!wanted.isEmpty()) {
+        if (!requested.isEmpty()) {
             headers.put("OCI-Filters-Applied", "artifactType");
         }
         Map<String, Object> index =
                 Map.of("schemaVersion", 2, "mediaType", MediaType.OCI_INDEX, "manifests", descriptors);
-        exchange.answer(200, headers, JsonMapper.shared().writeValueAsBytes(index));
+        exchange.respond(200, headers, JsonMapper.shared().writeValueAsBytes(index));
     }
 
     private static Map<String, Object> descriptor(Manifest manifest) {
@@ -261,7 +261,7 @@ final class RegistryRoutes implements Handler {
         }
         Map<String, Object> body = new HashMap<>(frame);
         body.put(field, shown);
-        exchange.answer(200, headers, JsonMapper.shared().writeValueAsBytes(body));
+        exchange.respond(200, headers, JsonMapper.shared().writeValueAsBytes(body));
     }
 
     private static int pageSize(RegistryExchange exchange, int available) throws RegistryFailure {
@@ -281,11 +281,11 @@ final class RegistryRoutes implements Handler {
         }
     }
 
-    private static void answer(RegistryExchange exchange, int status, String code, String message, String detail)
+    private static void respond(RegistryExchange exchange, int status, String code, String message, String detail)
             throws IOException {
         Map<String, Object> error =
                 Map.of("errors", List.of(Map.of("code", code, "message", message, "detail", detail)));
-        exchange.answer(
+        exchange.respond(
                 status, Map.of("Content-Type", JSON), JsonMapper.shared().writeValueAsBytes(error));
     }
 }

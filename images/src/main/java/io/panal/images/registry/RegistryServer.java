@@ -24,14 +24,15 @@ public final class RegistryServer implements AutoCloseable {
     private final HttpServer server;
     private final InetSocketAddress address;
 
-    private RegistryServer(InetSocketAddress wanted, RegistryStorage storage, Upstream upstream, boolean isRestricted)
+    private RegistryServer(
+            InetSocketAddress requested, RegistryStorage storage, Upstream upstream, boolean isRestricted)
             throws IOException {
         this.storage = storage;
         arrivals = new Arrivals(storage, upstream);
         var routes = new RegistryRoutes(storage, arrivals, isRestricted ? Optional.of(permits) : Optional.empty());
         server = new HttpServer(routes, ClientLimits.standard(), HEADERS);
         try {
-            address = server.listenTcp(wanted);
+            address = server.listenTcp(requested);
         } catch (IOException taken) {
             server.close();
             throw taken;

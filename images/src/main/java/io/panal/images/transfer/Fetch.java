@@ -34,9 +34,9 @@ final class Fetch {
                 finish(writer);
                 return;
             } catch (Broken broken) {
-                Optional<Duration> pause = origin.again(blob, failures, broken.why);
+                Optional<Duration> pause = origin.again(blob, failures, broken.reason);
                 if (pause.isEmpty()) {
-                    throw broken.why;
+                    throw broken.reason;
                 }
                 Pauses.sleep(pause.get());
             }
@@ -46,11 +46,11 @@ final class Fetch {
     /// The origin failed.
     private static final class Broken extends Exception {
         private static final long serialVersionUID = 1;
-        private final IOException why;
+        private final IOException reason;
 
-        Broken(IOException why) {
-            super(why);
-            this.why = why;
+        Broken(IOException reason) {
+            super(reason);
+            this.reason = reason;
         }
     }
 

@@ -60,9 +60,9 @@ final class FromRegistry implements Origin {
 
     /// If a registry refuses a request, it will refuse it again.
     @Override
-    public Optional<Duration> again(Descriptor blob, int failures, IOException why) {
+    public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
         boolean isFinal =
-                why instanceof RegistryException refusal && refusal.kind() != RegistryException.Kind.UNREACHABLE;
+                reason instanceof RegistryException refusal && refusal.kind() != RegistryException.Kind.UNREACHABLE;
         return isFinal || failures >= ATTEMPTS
                 ? Optional.empty()
                 : Optional.of(FIRST_PAUSE.multipliedBy(1L << (failures - 1)));

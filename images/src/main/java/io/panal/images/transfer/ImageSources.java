@@ -60,11 +60,11 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
         return client.repository(order.name(), order.credentials(), Access.PULL);
     }
 
-    private void passed(Repository mirror, RegistryException why) {
+    private void passed(Repository mirror, RegistryException reason) {
         LOG.log(
                 Level.DEBUG,
                 () -> "mirror passed reference=%s mirror=%s reason=%s"
-                        .formatted(order.name(), mirror.name().domain(), why.getMessage()));
+                        .formatted(order.name(), mirror.name().domain(), reason.getMessage()));
     }
 
     private <T> T runWatched(Repository mirror, Use<T> use) throws IOException {

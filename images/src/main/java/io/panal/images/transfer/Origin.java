@@ -25,5 +25,5 @@ public interface Origin {
     ///
     /// @param failures number of this blob's failures, including this one
     /// @return the delay before the next attempt; empty to give up
-    Optional<Duration> again(Descriptor blob, int failures, IOException why);
+    Optional<Duration> again(Descriptor blob, int failures, IOException reason);
 }

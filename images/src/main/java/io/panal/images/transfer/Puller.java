@@ -100,12 +100,12 @@ public final class Puller {
         if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isOfSettings() || !order.isForHere()) {
             return Optional.empty();
         }
-        Optional<Digest> wanted = order.name.digest();
+        Optional<Digest> requested = order.name.digest();
         try (var making = new MakingProgress(order.name.selector(), progress)) {
             return substitutes
                     .find(order.name, making::step)
-                    .filter(found -> wanted.isEmpty()
-                            || wanted.get().equals(found.manifest().digest()));
+                    .filter(found -> requested.isEmpty()
+                            || requested.get().equals(found.manifest().digest()));
         }
     }
 

@@ -26,9 +26,9 @@ class RedirectTest {
         HttpServer elsewhere = server(exchange -> {
             shown.set(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
             String range = String.valueOf(exchange.getRequestHeaders().getFirst("Range"));
-            byte[] answer = range.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(206, answer.length);
-            exchange.getResponseBody().write(answer);
+            byte[] response = range.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(206, response.length);
+            exchange.getResponseBody().write(response);
         });
         HttpServer registry = server(exchange -> {
             if (exchange.getRequestHeaders().getFirst("Authorization") == null) {
@@ -68,7 +68,7 @@ class RedirectTest {
             200 | Server           | hostile                 | {"tags":["../../a:b"]}  | invalid tag
             202 | Location         | file:///marker          | {}                      | invalid address
             """)
-    void whatARegistryNamesIsChecked(int status, String header, String value, String body, String why)
+    void whatARegistryNamesIsChecked(int status, String header, String value, String body, String reason)
             throws Exception {
         HttpServer registry = server(exchange -> {
             exchange.getResponseHeaders().set(header, value);
@@ -86,21 +86,21 @@ class RedirectTest {
                                             Descriptor.of("", new byte[1]), _ -> InputStream.nullInputStream(), _ -> {})
                                     : repository::tags)
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining(why);
+                    .hasMessageContaining(reason);
         } finally {
             registry.stop(0);
         }
     }
 
-    private interface Answer {
+    private interface Responder {
         void to(HttpExchange exchange) throws IOException;
     }
 
-    private static HttpServer server(Answer answer) throws IOException {
+    private static HttpServer server(Responder response) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                answer.to(exchange);
+                response.to(exchange);
             }
         });
         server.start();

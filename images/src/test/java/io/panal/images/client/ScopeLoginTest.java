@@ -148,7 +148,7 @@ class ScopeLoginTest {
                 .start();
         open.add(() -> process.destroyForcibly().waitFor());
         Instant deadline = Instant.now().plusSeconds(20);
-        while (!answers(port)) {
+        while (!responds(port)) {
             assertThat(process.isAlive() && Instant.now().isBefore(deadline))
                     .as(Files.readString(directory.resolve("registry.log")))
                     .isTrue();
@@ -157,7 +157,7 @@ class ScopeLoginTest {
         return "127.0.0.1:" + port;
     }
 
-    private static boolean answers(int port) {
+    private static boolean responds(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException notYet) {
@@ -186,7 +186,7 @@ class ScopeLoginTest {
             generator.initialize(256);
             keys = generator.generateKeyPair();
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/token", this::answer);
+            server.createContext("/token", this::respond);
             server.start();
         }
 
@@ -220,7 +220,7 @@ class ScopeLoginTest {
             return Files.readString(certificate);
         }
 
-        private void answer(HttpExchange exchange) throws IOException {
+        private void respond(HttpExchange exchange) throws IOException {
             try (exchange) {
                 String form = exchange.getRequestMethod().equals("POST")
                         ? new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)

@@ -16,8 +16,8 @@ class PlatformTest {
             arm/v6   | arm/v7 arm64            | none
             arm64    | amd64 arm64/v8          | arm64/v8
             """)
-    void theNewestVariantThatRunsIsChosen(String wanted, String offered, String chosen) {
-        Optional<String> best = linux(wanted).best(List.of(offered.split(" ")), each -> Optional.of(linux(each)));
+    void theNewestVariantThatRunsIsChosen(String requested, String offered, String chosen) {
+        Optional<String> best = linux(requested).best(List.of(offered.split(" ")), each -> Optional.of(linux(each)));
 
         assertThat(best.orElse("none")).isEqualTo(chosen);
     }

@@ -112,11 +112,11 @@ class CompanyRegistryTest {
 
     @ParameterizedTest
     @CsvSource({"limited, may not sign for its names", "expired, is valid only from"})
-    void anAuthoritysOwnLimitsHold(String root, String why) throws Exception {
+    void anAuthoritysOwnLimitsHold(String root, String reason) throws Exception {
         String name = "0.0.0.0:" + registry(false, this::welcome);
         put(root + ".cert", "certs.d/" + name + "/old.crt");
         RegistryClient client = client(Map.of());
-        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining(why);
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining(reason);
 
         put("fitting.cert", "certs.d/" + name + "/renewed.crt");
         ping(client, name);
@@ -230,7 +230,7 @@ class CompanyRegistryTest {
         return Files.copy(made.resolve(file), host.resolve(place));
     }
 
-    private interface Answer {
+    private interface Responder {
         void to(HttpExchange exchange) throws IOException;
     }
 
@@ -239,7 +239,7 @@ class CompanyRegistryTest {
     }
 
     /// @return its port
-    private int registry(boolean wantsCertificate, Answer answer) throws IOException {
+    private int registry(boolean wantsCertificate, Responder response) throws IOException {
         var context = TlsContexts.of(
                 Optional.of(TlsContexts.keys(made.resolve("server.cert"), made.resolve("server.key"))),
                 TlsContexts.trusting(Pem.certificates(made.resolve("ca.cert"))));
@@ -247,18 +247,18 @@ class CompanyRegistryTest {
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
-                SSLParameters wanted = context.getDefaultSSLParameters();
-                wanted.setNeedClientAuth(wantsCertificate);
-                parameters.setSSLParameters(wanted);
+                SSLParameters desired = context.getDefaultSSLParameters();
+                desired.setNeedClientAuth(wantsCertificate);
+                parameters.setSSLParameters(desired);
             }
         });
-        return start(server, answer);
+        return start(server, response);
     }
 
-    private int start(HttpServer server, Answer answer) {
+    private int start(HttpServer server, Responder response) {
         server.createContext("/", exchange -> {
             try (exchange) {
-                answer.to(exchange);
+                response.to(exchange);
             }
         });
         server.start();

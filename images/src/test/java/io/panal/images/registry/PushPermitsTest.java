@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// What strangers, and those who have overheard a permit, can do with a restricted registry.
 @Timeout(30)
 class PushPermitsTest {
-    private static final String WANTED =
+    private static final String DESIRED =
             "{\"schemaVersion\":2,\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":[]}";
-    private static final String OTHER = WANTED + " ";
+    private static final String OTHER = DESIRED + " ";
 
     private RegistryServer server;
     private String host = "127.0.0.1:5000";
@@ -55,20 +55,20 @@ class PushPermitsTest {
 
     @Test
     void aPermitSetsOneTagToOneImageOnce() throws IOException {
-        String digest = Digest.of(WANTED.getBytes(StandardCharsets.UTF_8)).toString();
+        String digest = Digest.of(DESIRED.getBytes(StandardCharsets.UTF_8)).toString();
         String secret = server.permit(new OwnRegistry.Push("app", "1", List.of(digest)));
 
         assertThat(List.of(
-                        ask("PUT /v2/app/manifests/1", "guessed", WANTED),
+                        ask("PUT /v2/app/manifests/1", "guessed", DESIRED),
                         ask("POST /v2/app/blobs/uploads/", "guessed", ""),
                         ask("PUT /v2/app/manifests/1", secret, OTHER),
-                        ask("PUT /v2/app/manifests/2", secret, WANTED),
-                        ask("PUT /v2/other/manifests/1", secret, WANTED),
+                        ask("PUT /v2/app/manifests/2", secret, DESIRED),
+                        ask("PUT /v2/other/manifests/1", secret, DESIRED),
                         ask("DELETE /v2/app/manifests/1", secret, "")))
-                .allMatch(answer -> answer.startsWith("HTTP/1.1 403"));
-        assertThat(ask("PUT /v2/app/manifests/1", secret, WANTED)).startsWith("HTTP/1.1 201");
-        assertThat(ask("PUT /v2/app/manifests/1", secret, WANTED)).startsWith("HTTP/1.1 403");
-        assertThat(ask("GET /v2/app/manifests/1", "", "")).endsWith(WANTED);
+                .allMatch(response -> response.startsWith("HTTP/1.1 403"));
+        assertThat(ask("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 201");
+        assertThat(ask("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 403");
+        assertThat(ask("GET /v2/app/manifests/1", "", "")).endsWith(DESIRED);
     }
 
     @Test

@@ -200,9 +200,9 @@ class RegistryServerTest {
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
-        HttpResponse<byte[]> answer = send("PUT", base + location + "?digest=" + other, blob, Map.of());
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(text(answer)).contains("DIGEST_INVALID");
+        HttpResponse<byte[]> response = send("PUT", base + location + "?digest=" + other, blob, Map.of());
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(text(response)).contains("DIGEST_INVALID");
         assertThat(send("HEAD", base + "/v2/web/blobs/" + other).statusCode()).isEqualTo(404);
         try (Stream<Path> files = Files.walk(directory.resolve("storage"))) {
             assertThat(files.filter(Files::isRegularFile)).isEmpty();
@@ -237,13 +237,13 @@ class RegistryServerTest {
     void aManifestWhosePartsAreNotHereIsRefused() throws Exception {
         MemoryContent here = new MemoryContent();
         Manifest.Image image = SampleImage.in(here, 12, MediaType.OCI_LAYER_GZIP, 100);
-        HttpResponse<byte[]> answer = send(
+        HttpResponse<byte[]> response = send(
                 "PUT",
                 base + "/v2/web/manifests/1",
                 image.bytes().toArray(),
                 Map.of("Content-Type", MediaType.OCI_MANIFEST));
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(text(answer)).contains("MANIFEST_BLOB_UNKNOWN");
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(text(response)).contains("MANIFEST_BLOB_UNKNOWN");
         assertThat(text(send("PUT", base + "/v2/web/manifests/1", new byte[] {'{'}, Map.of())))
                 .contains("MANIFEST_INVALID");
         assertThat(text(send("GET", base + "/v2/web/manifests/1"))).contains("MANIFEST_UNKNOWN");

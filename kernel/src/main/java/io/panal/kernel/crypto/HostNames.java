@@ -48,8 +48,8 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
         if (isLiteral(host)) {
             return addresses.contains(InetAddress.ofLiteral(host));
         }
-        String wanted = host.toLowerCase(Locale.ROOT);
-        String name = wanted.endsWith(".") ? wanted.substring(0, wanted.length() - 1) : wanted;
+        String desired = host.toLowerCase(Locale.ROOT);
+        String name = desired.endsWith(".") ? desired.substring(0, desired.length() - 1) : desired;
         return names.stream().anyMatch(pattern -> fits(pattern, name));
     }
 

@@ -91,13 +91,13 @@ public final class Budget {
         }
 
         /// Changes the amount, which may displace this connection too. Does nothing after the release.
-        public void resize(long wanted) {
+        public void resize(long requested) {
             synchronized (Budget.this) {
                 Source account = sources.get(source);
                 if (account != null && account.shares.contains(this)) {
-                    account.sum += wanted - amount;
-                    sum += wanted - amount;
-                    amount = wanted;
+                    account.sum += requested - amount;
+                    sum += requested - amount;
+                    amount = requested;
                     keepFree(0);
                 }
             }

@@ -103,15 +103,15 @@ public record TableContent(Map<String, List<String>> parts) {
 
     /// Describes the differences from a wanted table, sorted by part. Additional chains and sets that no wanted
     /// part refers to do not count.
-    public List<String> differencesFrom(TableContent wanted) {
+    public List<String> differencesFrom(TableContent expected) {
         List<String> differences = new ArrayList<>();
-        Set<String> names = new TreeSet<>(wanted.parts.keySet());
+        Set<String> names = new TreeSet<>(expected.parts.keySet());
         parts.keySet().stream()
                 .filter(name -> name.startsWith("chain ") || name.startsWith("rules of "))
                 .forEach(names::add);
         for (String name : names) {
             List<String> mine = parts.get(name);
-            List<String> other = wanted.parts.get(name);
+            List<String> other = expected.parts.get(name);
             if (mine == null) {
                 differences.add(name + " missing");
             } else if (other == null) {
@@ -123,11 +123,11 @@ public record TableContent(Map<String, List<String>> parts) {
         return differences;
     }
 
-    private static String counted(List<String> mine, List<String> wanted) {
-        Set<String> missing = new HashSet<>(wanted);
+    private static String counted(List<String> mine, List<String> expected) {
+        Set<String> missing = new HashSet<>(expected);
         mine.forEach(missing::remove);
         Set<String> added = new HashSet<>(mine);
-        wanted.forEach(added::remove);
+        expected.forEach(added::remove);
         return "%d missing, %d added".formatted(missing.size(), added.size());
     }
 }

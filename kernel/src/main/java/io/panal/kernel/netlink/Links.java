@@ -203,24 +203,24 @@ public final class Links {
 
     /// Creates a VXLAN interface that does not learn, and answers ARP and neighbour discovery from its neighbour
     /// table.
-    public static NetlinkMessage vxlan(Vxlan wanted) {
-        NetlinkMessage message = new NetlinkMessage("create VXLAN " + wanted.vni(), NEW, CREATE | EXCLUSIVE);
+    public static NetlinkMessage vxlan(Vxlan desired) {
+        NetlinkMessage message = new NetlinkMessage("create VXLAN " + desired.vni(), NEW, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0)
-                .text(NAME, wanted.name())
-                .number32(MTU, wanted.mtu())
-                .number32(NAMESPACE, wanted.into().number());
-        int local = wanted.local() instanceof Inet4Address ? VXLAN_LOCAL : VXLAN_LOCAL6;
+                .text(NAME, desired.name())
+                .number32(MTU, desired.mtu())
+                .number32(NAMESPACE, desired.into().number());
+        int local = desired.local() instanceof Inet4Address ? VXLAN_LOCAL : VXLAN_LOCAL6;
         return message.nested(
                 LINK_INFO,
                 info -> info.text(INFO_KIND, "vxlan")
                         .nested(
                                 INFO_DATA,
-                                data -> data.number32(VXLAN_ID, wanted.vni())
-                                        .bytes(local, wanted.local().getAddress())
+                                data -> data.number32(VXLAN_ID, desired.vni())
+                                        .bytes(local, desired.local().getAddress())
                                         .number8(VXLAN_LEARNING, 0)
                                         .number8(VXLAN_PROXY, 1)
                                         .bytes(VXLAN_SOURCE_PORTS, sourcePorts())
-                                        .big16(VXLAN_PORT, wanted.port())));
+                                        .big16(VXLAN_PORT, desired.port())));
     }
 
     private static byte[] sourcePorts() {

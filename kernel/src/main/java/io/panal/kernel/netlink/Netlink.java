@@ -101,7 +101,7 @@ public final class Netlink implements Closeable {
     /// @throws KernelException the first failure that its message does not accept
     public synchronized void send(List<NetlinkMessage> messages) throws IOException {
         if (!messages.isEmpty()) {
-            NetlinkAnswer _ = exchange(messages, messages.size() - 1, 0);
+            NetlinkResponse _ = exchange(messages, messages.size() - 1, 0);
         }
     }
 
@@ -112,7 +112,7 @@ public final class Netlink implements Closeable {
     /// Sends a netfilter batch, whose first and last messages mark its beginning and end. The kernel does not
     /// acknowledge these two.
     public synchronized void sendBatch(List<NetlinkMessage> messages) throws IOException {
-        NetlinkAnswer _ = exchange(messages, messages.size() - 2, 0);
+        NetlinkResponse _ = exchange(messages, messages.size() - 2, 0);
         batches++;
     }
 
@@ -129,9 +129,9 @@ public final class Netlink implements Closeable {
     /// @throws IOException also if the kernel interrupted all of 100 attempts
     public synchronized List<NetlinkReply> dump(NetlinkMessage request) throws IOException {
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
-            NetlinkAnswer answer = exchange(List.of(request), -1, DUMP);
-            if (!answer.isInterrupted()) {
-                return answer.replies();
+            NetlinkResponse response = exchange(List.of(request), -1, DUMP);
+            if (!response.isInterrupted()) {
+                return response.replies();
             }
             interruptedDumps++;
         }
@@ -168,7 +168,8 @@ public final class Netlink implements Closeable {
 
     /// @param acknowledged index of the message that asks for an acknowledgement, or -1
     /// @param moreFlags `NLM_F_…` of the other messages
-    private NetlinkAnswer exchange(List<NetlinkMessage> messages, int acknowledged, int moreFlags) throws IOException {
+    private NetlinkResponse exchange(List<NetlinkMessage> messages, int acknowledged, int moreFlags)
+            throws IOException {
         if (closed) {
             throw new IOException("the netlink socket is closed");
         }
@@ -177,24 +178,24 @@ public final class Netlink implements Closeable {
         for (int i = 0; i < messages.size(); i++) {
             messages.get(i).copyTo(all, sequence + i, i == acknowledged ? ACKNOWLEDGE : moreFlags);
         }
-        NetlinkAnswer answer = new NetlinkAnswer(messages, sequence, port);
+        NetlinkResponse response = new NetlinkResponse(messages, sequence, port);
         sequence += messages.size();
         Sockets.send(descriptor, all.array());
-        receive(answer);
-        return answer;
+        receive(response);
+        return response;
     }
 
-    private void receive(NetlinkAnswer answer) throws IOException {
+    private void receive(NetlinkResponse response) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate(RECEIVE_BYTES, 8);
             MemorySegment state = Bindings.state(arena);
             for (int length = Sockets.receiveNow(descriptor, memory, state);
                     length >= 0;
                     length = Sockets.receiveNow(descriptor, memory, state)) {
-                answer.read(ByteBuffer.wrap(memory.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE))
+                response.read(ByteBuffer.wrap(memory.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE))
                         .order(ByteOrder.nativeOrder()));
             }
         }
-        answer.throwFailure();
+        response.throwFailure();
     }
 }

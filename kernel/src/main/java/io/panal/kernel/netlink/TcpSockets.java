@@ -40,7 +40,7 @@ public final class TcpSockets implements Closeable {
     /// The attribute with the socket's `tcp_info`, and the offsets of two of its fields, in milliseconds.
     private static final int INFO = 2;
     private static final int LAST_DATA_RECEIVED = 52;
-    private static final int LAST_ANSWER_RECEIVED = 56;
+    private static final int LAST_RESPONSE_RECEIVED = 56;
 
     /// The states in which a socket may wait for its peer: established, SYN sent, FIN wait 1 and 2.
     private static final Set<Integer> WAITING = Set.of(1, 2, 4, 5);
@@ -174,7 +174,7 @@ public final class TcpSockets implements Closeable {
     private static Duration sinceLastSegment(ByteBuffer info) {
         return Duration.ofMillis(Math.min(
                 Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED)),
-                Integer.toUnsignedLong(info.getInt(LAST_ANSWER_RECEIVED))));
+                Integer.toUnsignedLong(info.getInt(LAST_RESPONSE_RECEIVED))));
     }
 
     private static NetlinkMessage request(

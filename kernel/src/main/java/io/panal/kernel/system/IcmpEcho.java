@@ -21,12 +21,12 @@ public final class IcmpEcho implements Closeable {
     private static final int ICMP = 1;
     private static final int SOL_RAW = 255;
     private static final int ICMP_FILTER = 1;
-    private static final byte ANSWER = 0;
+    private static final byte REPLY = 0;
     private static final byte QUESTION = 8;
 
     private static final int ICMPV6 = 58;
     private static final int ICMPV6_FILTER = 1;
-    private static final byte ANSWER6 = (byte) 129;
+    private static final byte REPLY6 = (byte) 129;
     private static final byte QUESTION6 = (byte) 128;
     /// A bit for each ICMPv6 type, set for the types to discard: all except echo replies.
     private static final int[] ONLY_REPLIES6 = {-1, -1, -1, -1, ~(1 << 1), -1, -1, -1};
@@ -42,7 +42,7 @@ public final class IcmpEcho implements Closeable {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment question = arena.allocate(HEADER_BYTES);
     private final MemorySegment question6 = arena.allocate(HEADER_BYTES + IPV6_BYTES);
-    private final MemorySegment answer = arena.allocate(RECEIVE_BYTES);
+    private final MemorySegment response = arena.allocate(RECEIVE_BYTES);
     private final MemorySegment target = Sockets.ipv4Target(arena);
     private final MemorySegment target6 = Sockets.ipv6Target(arena);
     private final MemorySegment state = Bindings.state(arena);
@@ -63,7 +63,7 @@ public final class IcmpEcho implements Closeable {
     /// @throws KernelException without the capability CAP_NET_RAW
     public static IcmpEcho open(NetworkNamespace namespace) throws IOException {
         int descriptor = namespace.enter(() -> Sockets.ipv4Socket(ICMP));
-        Sockets.setOption(descriptor, SOL_RAW, ICMP_FILTER, ~(1 << ANSWER));
+        Sockets.setOption(descriptor, SOL_RAW, ICMP_FILTER, ~(1 << REPLY));
         return new IcmpEcho(descriptor, namespace.enter(IcmpEcho::openIpv6));
     }
 
@@ -98,19 +98,19 @@ public final class IcmpEcho implements Closeable {
     /// The hosts that have replied since the last call. Returns at once.
     public Set<InetAddress> replies() throws IOException {
         Set<InetAddress> answered = new HashSet<>();
-        for (int length = Sockets.receiveNow(descriptor, answer, state);
+        for (int length = Sockets.receiveNow(descriptor, response, state);
                 length >= 0;
-                length = Sockets.receiveNow(descriptor, answer, state)) {
+                length = Sockets.receiveNow(descriptor, response, state)) {
             int message = length == 0 ? 0 : (at(0) & 0xf) * 4;
-            if (length >= message + HEADER_BYTES && isOurs(message, ANSWER)) {
+            if (length >= message + HEADER_BYTES && isOurs(message, REPLY)) {
                 answered.add(address(SENDER, 4));
             }
         }
         if (descriptor6.isPresent()) {
-            for (int length = Sockets.receiveNow(descriptor6.get(), answer, state);
+            for (int length = Sockets.receiveNow(descriptor6.get(), response, state);
                     length >= 0;
-                    length = Sockets.receiveNow(descriptor6.get(), answer, state)) {
-                if (length == HEADER_BYTES + IPV6_BYTES && isOurs(0, ANSWER6)) {
+                    length = Sockets.receiveNow(descriptor6.get(), response, state)) {
+                if (length == HEADER_BYTES + IPV6_BYTES && isOurs(0, REPLY6)) {
                     answered.add(address(HEADER_BYTES, IPV6_BYTES));
                 }
             }
@@ -119,11 +119,11 @@ public final class IcmpEcho implements Closeable {
     }
 
     private InetAddress address(int offset, int length) throws IOException {
-        return InetAddress.getByAddress(answer.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+        return InetAddress.getByAddress(response.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
     }
 
     private byte at(int offset) {
-        return answer.get(ValueLayout.JAVA_BYTE, offset);
+        return response.get(ValueLayout.JAVA_BYTE, offset);
     }
 
     private boolean isOurs(int message, byte kind) {

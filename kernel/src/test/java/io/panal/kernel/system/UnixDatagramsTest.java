@@ -28,13 +28,13 @@ class UnixDatagramsTest {
                 ? name + ProcessHandle.current().pid()
                 : folder.resolve(name).toString();
         Process receiver = new ProcessBuilder("python3", "-c", RECEIVER, address).start();
-        try (var answers = receiver.inputReader();
+        try (var responses = receiver.inputReader();
                 var datagrams = UnixDatagrams.open()) {
-            assertThat(answers.readLine()).isEqualTo("listens");
+            assertThat(responses.readLine()).isEqualTo("listens");
 
             datagrams.send(Path.of(address), "READY=1".getBytes(StandardCharsets.UTF_8));
 
-            assertThat(answers.readLine()).isEqualTo("READY=1");
+            assertThat(responses.readLine()).isEqualTo("READY=1");
         } finally {
             receiver.destroy();
         }

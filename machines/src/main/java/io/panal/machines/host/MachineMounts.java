@@ -93,9 +93,9 @@ final class MachineMounts {
 
     /// Host paths to mount read-only at the same place: wanted paths that the overlay does not show, and system
     /// directories that are separate mounts. Paths inside other returned paths are omitted.
-    List<Path> toBind(List<Path> wanted, Path storage) throws IOException {
+    List<Path> toBind(List<Path> desired, Path storage) throws IOException {
         var bind = new TreeSet<Path>();
-        for (var path : wanted) {
+        for (var path : desired) {
             if (Files.exists(path)) {
                 var real = path.toRealPath();
                 if (!isShown(real, storage)) {

@@ -47,8 +47,8 @@ public record MachineSite(
     }
 
     /// The same machines with limits, which apply from each machine's next start.
-    public MachineSite within(SiteLimits wanted) {
-        return new MachineSite(storage, daemon, visible, environment, wanted);
+    public MachineSite within(SiteLimits desired) {
+        return new MachineSite(storage, daemon, visible, environment, desired);
     }
 
     /// The same machines with more programs, if the directory exists when they start.

@@ -26,19 +26,19 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
 
     /// Installs Panal unless it is installed, and makes its daemon listen with TLS.
     ///
-    /// @param wanted   a package that is always installed; empty to use the installed Panal, or a package found on
+    /// @param desired   a package that is always installed; empty to use the installed Panal, or a package found on
     /// this host
     /// @param software finds a package
     /// @param steps    gets one line for each step
-    public void install(String wanted, Software software, Consumer<String> steps) throws IOException {
+    public void install(String desired, Software software, Consumer<String> steps) throws IOException {
         var facts = RemoteFacts.parse(
                 ssh.run(List.of("sh", "-s"), RemoteFacts.QUESTIONS).output());
         facts.require(ssh);
         var file = "";
-        if (wanted.isEmpty() && !facts.panal().isEmpty()) {
+        if (desired.isEmpty() && !facts.panal().isEmpty()) {
             steps.accept("Panal %s is already installed on %s.".formatted(facts.panal(), facts.system()));
         } else {
-            var source = wanted.isEmpty() ? software.find(facts.architecture()) : Path.of(wanted);
+            var source = desired.isEmpty() ? software.find(facts.architecture()) : Path.of(desired);
             steps.accept("Copying %s (%d MB) to %s..."
                     .formatted(source, Math.ceilDiv(Files.size(source), 1_000_000), facts.system()));
             file = sent(source);

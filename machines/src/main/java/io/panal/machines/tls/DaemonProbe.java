@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 /// Uses HTTP/1.0 with one request for each connection, so the answer ends with the connection. Loading the JDK's
 /// HTTP client takes longer than starting a machine.
 public final class DaemonProbe {
-    private static final int LONGEST_ANSWER = 1 << 20;
+    private static final int LONGEST_RESPONSE = 1 << 20;
 
     private final SSLContext context;
 
@@ -41,21 +41,21 @@ public final class DaemonProbe {
                 var request = "GET %s HTTP/1.0\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(path, host);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 socket.getOutputStream().flush();
-                var answer = socket.getInputStream().readNBytes(LONGEST_ANSWER);
-                return body(new String(answer, StandardCharsets.UTF_8));
+                var response = socket.getInputStream().readNBytes(LONGEST_RESPONSE);
+                return body(new String(response, StandardCharsets.UTF_8));
             }
         }
     }
 
-    private static String body(String answer) throws IOException {
-        var end = answer.indexOf("\r\n\r\n");
-        if (end < 0 || !answer.startsWith("HTTP/1.")) {
+    private static String body(String response) throws IOException {
+        var end = response.indexOf("\r\n\r\n");
+        if (end < 0 || !response.startsWith("HTTP/1.")) {
             throw new IOException("the engine's answer is not HTTP");
         }
-        var status = answer.substring(0, answer.indexOf('\r'));
+        var status = response.substring(0, response.indexOf('\r'));
         if (!status.contains(" 200")) {
             throw new IOException("the engine answered " + status);
         }
-        return answer.substring(end + 4);
+        return response.substring(end + 4);
     }
 }

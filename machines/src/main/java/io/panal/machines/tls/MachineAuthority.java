@@ -64,7 +64,7 @@ public final class MachineAuthority {
                     Pem.key(Files.readString(directory.resolve("ca-key.pem"))));
             if (!Files.exists(directory.resolve("cert.pem"))) {
                 authority.give(
-                        new Wanted("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
+                        new Request("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
                         directory.resolve("cert.pem"),
                         directory.resolve("key.pem"));
             }
@@ -85,7 +85,7 @@ public final class MachineAuthority {
                 .toArray(GeneralName[]::new));
         try {
             give(
-                    new Wanted(commonName, KeyPurposeId.id_kp_serverAuth, Optional.of(alternatives)),
+                    new Request(commonName, KeyPurposeId.id_kp_serverAuth, Optional.of(alternatives)),
                     machine.resolve("server.pem"),
                     machine.resolve("server-key.pem"));
         } catch (GeneralSecurityException | OperatorCreationException broken) {
@@ -100,20 +100,20 @@ public final class MachineAuthority {
         }
     }
 
-    private record Wanted(String commonName, KeyPurposeId purpose, Optional<GeneralNames> alternatives) {}
+    private record Request(String commonName, KeyPurposeId purpose, Optional<GeneralNames> alternatives) {}
 
-    private void give(Wanted wanted, Path certificateFile, Path keyFile)
+    private void give(Request request, Path certificateFile, Path keyFile)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
         var builder = builder(
-                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()), wanted.commonName(), pair);
+                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()), request.commonName(), pair);
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
-        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(wanted.purpose()));
-        if (wanted.alternatives().isPresent()) {
+        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(request.purpose()));
+        if (request.alternatives().isPresent()) {
             builder.addExtension(
                     Extension.subjectAlternativeName,
                     false,
-                    wanted.alternatives().orElseThrow());
+                    request.alternatives().orElseThrow());
         }
         write(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
         write(certificateFile, "CERTIFICATE", signed(builder, key));

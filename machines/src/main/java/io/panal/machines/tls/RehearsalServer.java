@@ -43,7 +43,7 @@ public final class RehearsalServer implements AutoCloseable {
         var socket = (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);
         var server = new RehearsalServer(socket, conversation);
-        Thread.ofPlatform().daemon().start(server::answer);
+        Thread.ofPlatform().daemon().start(server::respond);
         return server;
     }
 
@@ -52,7 +52,7 @@ public final class RehearsalServer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
     }
 
-    private void answer() {
+    private void respond() {
         try (var client = socket.accept()) {
             conversation.with(client.getInputStream(), client.getOutputStream());
         } catch (IOException refused) {

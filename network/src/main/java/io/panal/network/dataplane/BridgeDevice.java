@@ -24,7 +24,7 @@ final class BridgeDevice {
     private final KernelSettings settings;
     private final Name name;
     private final boolean isolated;
-    private final List<KernelSettings.Setting> wanted;
+    private final List<KernelSettings.Setting> desired;
 
     /// How a bridge is identified.
     ///
@@ -44,7 +44,7 @@ final class BridgeDevice {
         this.name = name;
         this.isolated = isolated;
         String prefix = "ipv4/conf/" + name.device();
-        wanted = List.of(
+        desired = List.of(
                 // Connections from 127.0.0.1 to a published port are
                 // redirected to this bridge.
                 new KernelSettings.Setting(prefix + "/route_localnet", "1"),
@@ -82,7 +82,7 @@ final class BridgeDevice {
         if (link.isPresent() && mtu > 0) {
             matchMtu(link.get(), mtu, findings);
         }
-        settings.match(wanted, false, findings);
+        settings.match(desired, false, findings);
     }
 
     private void create(List<Cidr> addresses) throws IOException {
@@ -96,7 +96,7 @@ final class BridgeDevice {
         addresses.forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
         messages.add(Links.up(index));
         host.send(messages);
-        settings.write(wanted);
+        settings.write(desired);
     }
 
     private void matchMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
@@ -107,7 +107,7 @@ final class BridgeDevice {
 
     /// Stops checking the bridge's settings, because it is no longer wanted.
     void forget() {
-        settings.forget(wanted);
+        settings.forget(desired);
     }
 
     /// Creates or repairs a veth pair to this bridge.

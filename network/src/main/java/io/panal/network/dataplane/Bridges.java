@@ -33,10 +33,10 @@ final class Bridges {
 
     private record Entry(BridgeNetwork bridge, BridgeDevice device) {}
     /// Sets the wanted bridges; [#match] creates them.
-    void want(List<BridgeNetwork> wanted) {
+    void want(List<BridgeNetwork> desired) {
         entries.values().forEach(each -> each.device().forget());
         entries.clear();
-        for (BridgeNetwork bridge : wanted) {
+        for (BridgeNetwork bridge : desired) {
             var name = new BridgeDevice.Name("network " + bridge.name(), bridge.device(), MARK + bridge.id());
             entries.put(
                     bridge.id(),
@@ -48,7 +48,7 @@ final class Bridges {
         isKnown = true;
     }
 
-    List<BridgeNetwork> wanted() {
+    List<BridgeNetwork> desired() {
         return entries.values().stream().map(Entry::bridge).toList();
     }
 
@@ -109,11 +109,11 @@ final class Bridges {
     ///
     /// @throws IOException if that fails; the message is for users
     BridgeDevice required(String networkId) throws IOException {
-        Entry wanted = entries.get(networkId);
-        if (wanted == null) {
+        Entry desired = entries.get(networkId);
+        if (desired == null) {
             throw new IOException("network %s not found".formatted(networkId));
         }
-        match(wanted, Deviations.ordered());
-        return wanted.device();
+        match(desired, Deviations.ordered());
+        return desired.device();
     }
 }

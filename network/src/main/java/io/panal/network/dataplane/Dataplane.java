@@ -249,16 +249,16 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    private List<String> match(NetworkState wantedByOrders, Deviations findings) throws IOException {
-        NetworkState wanted = aliases.withAliases(
-                wantedByOrders.without(peers.unresponsive()), mesh -> overlays.canHaveIpv6(wantedByOrders, mesh));
+    private List<String> match(NetworkState desiredByOrders, Deviations findings) throws IOException {
+        NetworkState desired = aliases.withAliases(
+                desiredByOrders.without(peers.unresponsive()), mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
         List<String> found = new ArrayList<>();
-        attachments.want(wanted);
+        attachments.want(desired);
         driftCheck.run(tasks, found, findings);
         attachments.matchPorts(found);
         attachments.matchNames();
-        tasks.matchServices(wanted, found);
-        tasks.matchEntries(wanted, found);
+        tasks.matchServices(desired, found);
+        tasks.matchEntries(desired, found);
         attachments.configureAliases(found);
         attachments.endDeadConnections();
         removeOrphans();
@@ -361,7 +361,7 @@ public final class Dataplane implements Closeable {
 
     /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
     List<String> report(List<String> found) throws IOException {
-        List<BridgeNetwork> bridges = devices.bridges().wanted();
+        List<BridgeNetwork> bridges = devices.bridges().desired();
         found.addAll(TakenSubnets.problems(
                 route, TakenSubnets.ours(attachments.state(), devices.gateway().subnet(), bridges)));
         peers.problem().ifPresent(found::add);
@@ -428,10 +428,10 @@ public final class Dataplane implements Closeable {
     ///
     /// @throws PortTakenException if one of its host ports is in use
     /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
-    public Sandbox attach(TaskNetwork wanted) throws IOException {
+    public Sandbox attach(TaskNetwork desired) throws IOException {
         periodicCheck.start();
         driftCheck.noteOwnChange();
-        return attachments.attach(wanted);
+        return attachments.attach(desired);
     }
 
     /// Says what runs in an attached network. Call it before the container starts, and in a new daemon before the
@@ -496,7 +496,7 @@ public final class Dataplane implements Closeable {
             }
             attachments.matchNames();
             attachments.matchPorts(new ArrayList<>());
-            List<BridgeNetwork> bridges = devices.bridges().wanted();
+            List<BridgeNetwork> bridges = devices.bridges().desired();
             if (!devices.gateway().isCreated() && bridges.isEmpty()) {
                 devices.ports().clear();
                 settings.restore("");

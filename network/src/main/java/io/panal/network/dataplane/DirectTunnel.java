@@ -28,7 +28,7 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     /// Configuration of both interfaces. Their aliases contain it, so that a difference is noticed.
     ///
     /// @param local this node's address, as other nodes know it
-    record Wanted(int vni, InetAddress local, int port, int mtu) {
+    record Desired(int vni, InetAddress local, int port, int mtu) {
         String mark() {
             return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
@@ -38,38 +38,38 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     ///
     /// @param host a netlink socket in the host's namespace, whose IPsec state they use
     /// @return the VXLAN interface, not yet a port of the bridge; empty if it is missing and may not be created now
-    Optional<Links.Link> match(Wanted wanted, Netlink host, String where, Deviations findings) throws IOException {
-        boolean right = isRight(IPSEC, wanted, wanted.mtu() + INNER_BYTES) && isRight(PORT, wanted, wanted.mtu());
-        if (findings.mendsUnless(right, where, "interface " + PORT, "not " + wanted.mark(), wanted.mark())) {
+    Optional<Links.Link> match(Desired desired, Netlink host, String where, Deviations findings) throws IOException {
+        boolean right = isRight(IPSEC, desired, desired.mtu() + INNER_BYTES) && isRight(PORT, desired, desired.mtu());
+        if (findings.mendsUnless(right, where, "interface " + PORT, "not " + desired.mark(), desired.mark())) {
             inside.send(Links.remove(PORT), Links.remove(IPSEC));
-            createIpsecInterface(wanted, host);
+            createIpsecInterface(desired, host);
             try (OpenDescriptor here = namespace.open()) {
                 inside.send(Links.vxlan(
-                        new Links.Vxlan(PORT, wanted.vni(), wanted.local(), wanted.port(), wanted.mtu(), here)));
+                        new Links.Vxlan(PORT, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
             }
-            inside.send(Links.alias(Links.required(inside, PORT).index(), wanted.mark()));
+            inside.send(Links.alias(Links.required(inside, PORT).index(), desired.mark()));
         }
         return Links.find(inside, PORT);
     }
 
-    private boolean isRight(String name, Wanted wanted, int mtu) throws IOException {
+    private boolean isRight(String name, Desired desired, int mtu) throws IOException {
         return Links.find(inside, name)
-                .filter(link -> link.alias().equals(wanted.mark()) && link.up() && link.mtu() == mtu)
+                .filter(link -> link.alias().equals(desired.mark()) && link.up() && link.mtu() == mtu)
                 .isPresent();
     }
 
-    private void createIpsecInterface(Wanted wanted, Netlink host) throws IOException {
-        String temporary = "panal" + wanted.vni();
-        host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(wanted.vni())));
+    private void createIpsecInterface(Desired desired, Netlink host) throws IOException {
+        String temporary = "panal" + desired.vni();
+        host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(desired.vni())));
         try (OpenDescriptor here = namespace.open()) {
             host.send(Links.move(Links.required(host, temporary).index(), IPSEC, here));
         }
         int index = Links.required(inside, IPSEC).index();
         inside.send(
-                Links.mtu(index, wanted.mtu() + INNER_BYTES),
+                Links.mtu(index, desired.mtu() + INNER_BYTES),
                 Links.up(index),
-                Routes.addAddress(index, wanted.local(), 32),
-                Routes.connectedRoute(index, wanted.local(), ANYWHERE, 0),
-                Links.alias(index, wanted.mark()));
+                Routes.addAddress(index, desired.local(), 32),
+                Routes.connectedRoute(index, desired.local(), ANYWHERE, 0),
+                Links.alias(index, desired.mark()));
     }
 }

@@ -61,7 +61,7 @@ final class DriftCheck implements Closeable {
             overlays.match(attachments.state().get(), tasks, found, findings);
         }
         attachments.state().ifPresent(state -> devices.filters().match(state, tasks, found, findings));
-        if (isGatewayWanted()) {
+        if (isGatewayDesired()) {
             devices.gateway().match(subnets(), findings);
         }
         attachments.matchAliasRoutes(found, findings);
@@ -87,15 +87,15 @@ final class DriftCheck implements Closeable {
     }
 
     private boolean isKnown() {
-        return isForwarding() || !devices.parents().wanted().isEmpty();
+        return isForwarding() || !devices.parents().desired().isEmpty();
     }
 
     /// Whether packets of containers pass the host's namespace.
     private boolean isForwarding() {
-        return isGatewayWanted() || !devices.bridges().wanted().isEmpty();
+        return isGatewayDesired() || !devices.bridges().desired().isEmpty();
     }
 
-    private boolean isGatewayWanted() {
+    private boolean isGatewayDesired() {
         return attachments.state().isPresent() || devices.gateway().isCreated();
     }
 

@@ -49,35 +49,35 @@ final class FirewallTable {
     }
 
     /// Makes the table match in one transaction. Nodes and open ports are elements of sets, so they change no rule.
-    void match(Openings wanted) throws IOException {
-        if (written.equals(Optional.of(wanted))) {
+    void match(Openings desired) throws IOException {
+        if (written.equals(Optional.of(desired))) {
             return;
         }
         Nftables change = new Nftables(TABLE.family(), TABLE.name());
         Optional<Openings> before = written.filter(old -> !old.equals(Openings.NONE)
-                && old.devices().equals(wanted.devices())
-                && old.direct().equals(wanted.direct())
-                && old.ofDocker().equals(wanted.ofDocker())
-                && old.forNodes().equals(wanted.forNodes())
-                && old.tunnels().equals(wanted.tunnels()));
-        if (wanted.equals(Openings.NONE)) {
+                && old.devices().equals(desired.devices())
+                && old.direct().equals(desired.direct())
+                && old.ofDocker().equals(desired.ofDocker())
+                && old.forNodes().equals(desired.forNodes())
+                && old.tunnels().equals(desired.tunnels()));
+        if (desired.equals(Openings.NONE)) {
             change.removeTable();
         } else {
             if (before.isEmpty()) {
-                addRules(change.recreateTable(), wanted);
+                addRules(change.recreateTable(), desired);
             }
-            changeElements(change, before.orElse(Openings.NONE), wanted);
+            changeElements(change, before.orElse(Openings.NONE), desired);
         }
         written = Optional.empty();
         try {
             change.commit(netlink);
-            written = Optional.of(wanted);
+            written = Optional.of(desired);
         } catch (IOException failed) {
             if (before.isEmpty()) {
                 throw failed;
             }
             // Another program has removed the table or an element.
-            match(wanted);
+            match(desired);
         }
     }
 
@@ -95,14 +95,14 @@ final class FirewallTable {
         }
     }
 
-    private static void changeElements(Nftables change, Openings before, Openings wanted) {
+    private static void changeElements(Nftables change, Openings before, Openings desired) {
         for (boolean isIpv6 : List.of(false, true)) {
-            change.remove(nodes(isIpv6), addresses(before.nodes(), wanted.nodes(), isIpv6));
-            change.add(nodes(isIpv6), elements(addresses(wanted.nodes(), before.nodes(), isIpv6)));
+            change.remove(nodes(isIpv6), addresses(before.nodes(), desired.nodes(), isIpv6));
+            change.add(nodes(isIpv6), elements(addresses(desired.nodes(), before.nodes(), isIpv6)));
         }
         for (PortScope scope : PortScope.values()) {
-            change.remove(scope.open(), ports(before.forAll(), wanted.forAll(), scope));
-            change.add(scope.open(), elements(ports(wanted.forAll(), before.forAll(), scope)));
+            change.remove(scope.open(), ports(before.forAll(), desired.forAll(), scope));
+            change.add(scope.open(), elements(ports(desired.forAll(), before.forAll(), scope)));
         }
     }
 
@@ -128,11 +128,11 @@ final class FirewallTable {
         return isIpv6 ? "nodes6" : "nodes4";
     }
 
-    private static void addRules(Nftables table, Openings wanted) {
+    private static void addRules(Nftables table, Openings desired) {
         table.set(nodes(false), Nftables.Type.ADDRESS4).set(nodes(true), Nftables.Type.ADDRESS6);
-        addInput(table, wanted);
-        addForwarding(table, wanted);
-        wanted.tunnels().ifPresent(port -> addTunnelGuards(table, wanted, port));
+        addInput(table, desired);
+        addForwarding(table, desired);
+        desired.tunnels().ifPresent(port -> addTunnelGuards(table, desired, port));
         table.chain("after_input", "filter", Nftables.Hook.INPUT, AFTER_OTHERS);
         table.rule("after_input", unmark());
         table.chain("after_forward", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
@@ -141,14 +141,14 @@ final class FirewallTable {
 
     /// Keeps this host from forwarding VXLAN that other nodes would take for a node's. Swarms inside containers and
     /// machines talk over their bridge with their own addresses, which no rule here concerns.
-    private static void addTunnelGuards(Nftables table, Openings wanted, int port) {
+    private static void addTunnelGuards(Nftables table, Openings desired, int port) {
         table.chain("tunnel_of_container");
         for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
             table.rule("tunnel_of_container", all(node, one(Expression.drop())));
         }
         table.chain("forwarded_tunnels", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
         table.chain("masqueraded_tunnel");
-        for (String device : wanted.ofContainers()) {
+        for (String device : desired.ofContainers()) {
             table.rule(
                     "forwarded_tunnels",
                     all(
@@ -168,9 +168,9 @@ final class FirewallTable {
                         one(Expression.goTo("masqueraded_tunnel"))));
     }
 
-    private static void addInput(Nftables table, Openings wanted) {
+    private static void addInput(Nftables table, Openings desired) {
         table.chain("from_nodes");
-        for (HostPortKey port : wanted.forNodes()) {
+        for (HostPortKey port : desired.forNodes()) {
             table.rule("from_nodes", all(toPort(port.protocol(), port.port()), mark()));
         }
         for (int protocol : PROTOCOLS_OF_NODES) {
@@ -188,10 +188,10 @@ final class FirewallTable {
         table.rule(
                 "before_input", all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), mark()));
         table.chain("from_strangers");
-        wanted.tunnels()
+        desired.tunnels()
                 .ifPresent(port ->
                         table.rule("from_strangers", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
-        for (String device : wanted.ofContainers()) {
+        for (String device : desired.ofContainers()) {
             table.rule("before_input", all(incoming(true, device), one(Expression.goTo("from_strangers"))));
         }
         for (Expression[] fromNode : List.of(isNode(false, 12), isNode(true, 8))) {
@@ -201,12 +201,12 @@ final class FirewallTable {
     }
 
     /// Marks what containers send, the answers to it, and connections to published ports.
-    private static void addForwarding(Nftables table, Openings wanted) {
+    private static void addForwarding(Nftables table, Openings desired) {
         table.chain("to_containers");
         table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
         table.rule("before_forward", unmark());
         // Docker's rules decide who reaches the unpublished ports of its containers.
-        for (String device : wanted.ofDocker()) {
+        for (String device : desired.ofDocker()) {
             table.rule(
                     "before_forward",
                     all(
@@ -216,12 +216,12 @@ final class FirewallTable {
         }
         table.rule("before_forward", all(Expression.incomingByAny(BRIDGES), mark()));
         table.rule("to_containers", all(Expression.outgoingByAny(BRIDGES), mark()));
-        for (String device : wanted.devices()) {
+        for (String device : desired.devices()) {
             table.rule("before_forward", all(incoming(true, device), mark()));
             table.rule("to_containers", all(outgoing(true, device), mark()));
         }
         // The host's table decides which of these packets pass.
-        wanted.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), mark())));
+        desired.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), mark())));
         for (Expression[] expected : List.of(
                 hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true),
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, true))) {

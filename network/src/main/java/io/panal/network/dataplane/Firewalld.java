@@ -30,7 +30,7 @@ final class Firewalld {
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean isPending = new AtomicBoolean();
     /// Empty while firewalld does not run, or may not be changed.
-    private volatile Optional<Openings> wanted = Optional.empty();
+    private volatile Optional<Openings> desired = Optional.empty();
 
     private volatile Optional<String> failure = Optional.empty();
     /// What the running firewall is known to have. Guarded by the lock.
@@ -44,14 +44,14 @@ final class Firewalld {
     ///
     /// @return whether [#matchSoon] has something to do
     boolean want(Optional<Openings> next) {
-        boolean hasChanged = !wanted.equals(next);
-        wanted = next;
+        boolean hasChanged = !desired.equals(next);
+        desired = next;
         return next.isPresent() && (hasChanged || failure.isPresent());
     }
 
     /// Why the last change failed.
     Optional<String> failure() {
-        return wanted.isPresent() ? failure : Optional.empty();
+        return desired.isPresent() ? failure : Optional.empty();
     }
 
     /// Changes during the wait for the lock are made together.
@@ -70,7 +70,7 @@ final class Firewalld {
         lock.lock();
         try {
             first.run();
-            Optional<Openings> now = wanted;
+            Optional<Openings> now = desired;
             if (now.isPresent()) {
                 match(FirewalldFile.of(now.get()), findings);
             }

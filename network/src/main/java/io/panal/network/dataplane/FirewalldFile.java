@@ -41,8 +41,8 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
     }
 
     /// All files, each after those that it refers to. firewalld itself accepts connections to published ports.
-    static List<FirewalldFile> of(Openings wanted) {
-        return List.of(nodes(wanted, 4), nodes(wanted, 6), policy(wanted), zone(wanted));
+    static List<FirewalldFile> of(Openings desired) {
+        return List.of(nodes(desired, 4), nodes(desired, 6), policy(desired), zone(desired));
     }
 
     String text() {
@@ -55,18 +55,18 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
     }
 
     /// Like Docker's zone. The pattern covers a new network from its first packet on.
-    private static FirewalldFile zone(Openings wanted) {
+    private static FirewalldFile zone(Openings desired) {
         Map<String, String> items = new TreeMap<>(Map.of(PREFIX + "+", "<interface name=\"%s+\"/>".formatted(PREFIX)));
-        wanted.devices().stream()
+        desired.devices().stream()
                 // Users choose these names; firewalld takes `+` and `*` for patterns.
                 .filter(device -> !device.startsWith(PREFIX) && device.matches("[A-Za-z0-9_.-]+"))
                 .forEach(device -> items.put(device, "<interface name=\"%s\"/>".formatted(device)));
         return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
     }
 
-    private static FirewalldFile nodes(Openings wanted, int version) {
+    private static FirewalldFile nodes(Openings desired, int version) {
         Map<String, String> items = new TreeMap<>();
-        wanted.nodes().stream()
+        desired.nodes().stream()
                 .filter(node -> (node instanceof Inet6Address) == (version == 6))
                 .map(Cidr::shown)
                 .forEach(node -> items.put(node, "<entry>%s</entry>".formatted(node)));
@@ -75,14 +75,14 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.IPSET, POLICY + version, head, items);
     }
 
-    private static FirewalldFile policy(Openings wanted) {
+    private static FirewalldFile policy(Openings desired) {
         Map<String, String> items = new TreeMap<>();
         for (int version : List.of(4, 6)) {
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
-            wanted.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
-            wanted.tunnels().ifPresent(_ -> accept(items, family(version), List.of(source, "protocol value=\"50\"")));
+            desired.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
+            desired.tunnels().ifPresent(_ -> accept(items, family(version), List.of(source, "protocol value=\"50\"")));
         }
-        for (HostPortKey port : wanted.forAll()) {
+        for (HostPortKey port : desired.forAll()) {
             if (port.hasAddress()) {
                 String destination = "destination address=\"%s\"".formatted(port.address());
                 accept(items, family(port.address().contains(":") ? 6 : 4), List.of(destination, port(port)));

@@ -136,14 +136,14 @@ final class Firewalls {
     }
 
     /// Makes a chain have the rule once, at its place, or not at all.
-    private void match(FilterChain base, FilterChain.Name name, boolean isWanted, Deviations findings)
+    private void match(FilterChain base, FilterChain.Name name, boolean isDesired, Deviations findings)
             throws IOException {
         List<FilterChain.Rule> rules = base.rules(name.chain());
         List<FilterChain.Rule> panalRules =
                 rules.stream().filter(Firewalls::isOwn).toList();
         List<FilterChain.Rule> others =
                 rules.stream().filter(rule -> !isOwn(rule)).toList();
-        Optional<Integer> place = isWanted ? Optional.of(base.beginOfDefault(others)) : Optional.empty();
+        Optional<Integer> place = isDesired ? Optional.of(base.beginOfDefault(others)) : Optional.empty();
         boolean isRight = panalRules.size() <= 1
                 && panalRules.stream().findFirst().map(rules::indexOf).equals(place);
         String found = panalRules.isEmpty() ? "missing" : "at another place";

@@ -113,18 +113,18 @@ record ForwardingEntries(Netlink inside, String where) {
 
     private static void portChanges(
             int port,
-            Set<String> wanted,
+            Set<String> desired,
             List<Neighbours.FdbEntry> entries,
             SortedMap<String, NeighbourEntries.Change> changes) {
         Set<String> existing = new HashSet<>();
         entries.stream().filter(entry -> entry.host().isEmpty()).forEach(entry -> existing.add(entry.mac()));
         existing.stream()
-                .filter(mac -> !wanted.contains(mac))
+                .filter(mac -> !desired.contains(mac))
                 .forEach(mac -> changes.put(
                         NeighbourEntries.shown(mac) + " added to " + BRIDGE,
                         NeighbourEntries.Change.removed(
                                 Neighbours.removePortEntry(port, NeighbourEntries.bytes(mac)))));
-        wanted.stream()
+        desired.stream()
                 .filter(mac -> !existing.contains(mac))
                 .forEach(mac -> changes.put(
                         NeighbourEntries.shown(mac) + " missing in " + BRIDGE,

@@ -128,7 +128,7 @@ final class HostFirewall {
             Files.write(complete, Codec.BINARY.write(next));
             Files.move(complete, place.firewall(), StandardCopyOption.ATOMIC_MOVE);
         }
-        table.match(wanted());
+        table.match(desired());
         update();
     }
 
@@ -137,7 +137,7 @@ final class HostFirewall {
         update();
     }
 
-    private Openings wanted() {
+    private Openings desired() {
         List<HostPortKey> forNodes = new ArrayList<>();
         known.tunnels().ifPresent(port -> {
             forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
@@ -166,7 +166,7 @@ final class HostFirewall {
             if (!isExamined || !guarded.equals(toGuard())) {
                 repair();
             }
-            table.match(wanted());
+            table.match(desired());
         });
     }
 
@@ -204,7 +204,7 @@ final class HostFirewall {
     }
 
     private boolean wantOfFirewalld() {
-        return firewalld.want(hasFirewalld && isPermitted ? Optional.of(wanted()) : Optional.empty());
+        return firewalld.want(hasFirewalld && isPermitted ? Optional.of(desired()) : Optional.empty());
     }
 
     private void repair() throws IOException {
@@ -234,7 +234,7 @@ final class HostFirewall {
         }
         table.check(findings);
         if (findings.isMending()) {
-            table.match(wanted());
+            table.match(desired());
         }
         List<FilterChain> chains = others.read();
         failure = Optional.empty();
@@ -313,11 +313,11 @@ final class HostFirewall {
 
     private void report() {
         List<String> found = new ArrayList<>();
-        Openings wanted = wanted();
-        if (!wanted.devices().isEmpty()) {
+        Openings desired = desired();
+        if (!desired.devices().isEmpty()) {
             found.addAll(problems(Nftables.Hook.FORWARD, "published ports and the containers' way out"));
         }
-        if (wanted.hasInput()) {
+        if (desired.hasInput()) {
             found.addAll(problems(Nftables.Hook.INPUT, "the daemon's ports for other hosts"));
         }
         failure.ifPresent(reason -> found.add("could not check or change this node's firewall: " + reason));

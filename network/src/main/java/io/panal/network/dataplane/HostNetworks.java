@@ -37,12 +37,12 @@ public final class HostNetworks {
     ///
     /// @return a sentence for operators about each problem; a failed network is tried again when a container needs
     ///     it
-    public List<String> matchBridges(List<BridgeNetwork> wanted) throws IOException {
+    public List<String> matchBridges(List<BridgeNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
-            devices.bridges().want(wanted);
+            devices.bridges().want(desired);
             dataplane.startChecks();
-            if (!wanted.isEmpty()) {
+            if (!desired.isEmpty()) {
                 devices.enableForwarding(Deviations.ordered());
             }
             devices.bridges().match(found, Deviations.ordered());
@@ -54,11 +54,11 @@ public final class HostNetworks {
     }
 
     /// As [#matchBridges], for macvlan and ipvlan networks.
-    public List<String> matchParents(List<ParentNetwork> wanted) throws IOException {
+    public List<String> matchParents(List<ParentNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
-            devices.parents().want(wanted);
-            if (!wanted.isEmpty()) {
+            devices.parents().want(desired);
+            if (!desired.isEmpty()) {
                 dataplane.startChecks();
             }
             devices.parents().match(found, Deviations.ordered());

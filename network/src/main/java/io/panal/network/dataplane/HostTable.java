@@ -116,13 +116,13 @@ final class HostTable {
     ///
     /// @param ports the tasks behind each port; an empty list rejects connections
     /// @return the ports that lead to a task now and did not before
-    Set<HostPortKey> match(RuleInputs wantedEntry, Map<HostPortKey, List<Target>> ports) throws IOException {
+    Set<HostPortKey> match(RuleInputs desiredEntry, Map<HostPortKey, List<Target>> ports) throws IOException {
         Nftables change = new Nftables(Nftables.Family.INET, TABLE);
         Set<String> newChains = new HashSet<>();
         Map<HostPortKey, List<Target>> before = written;
-        boolean isNewTable = !entry.equals(Optional.of(wantedEntry));
+        boolean isNewTable = !entry.equals(Optional.of(desiredEntry));
         if (isNewTable) {
-            HostRules.add(change.recreateTable(), wantedEntry);
+            HostRules.add(change.recreateTable(), desiredEntry);
             before = new TreeMap<>();
         } else {
             newChains.addAll(chains);
@@ -136,12 +136,12 @@ final class HostTable {
                 withdraw(change, key, old);
             }
             if (now != null && !now.equals(old)) {
-                publish(change, key, now, new Chains(newChains, wantedEntry.ipv6()));
+                publish(change, key, now, new Chains(newChains, desiredEntry.ipv6()));
             }
         }
         forget();
         change.commit(netlink);
-        entry = Optional.of(wantedEntry);
+        entry = Optional.of(desiredEntry);
         Set<HostPortKey> opened = new TreeSet<>();
         for (Map.Entry<HostPortKey, List<Target>> port : ports.entrySet()) {
             if (!port.getValue().isEmpty()

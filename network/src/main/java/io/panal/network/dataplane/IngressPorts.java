@@ -62,18 +62,18 @@ final class IngressPorts {
 
     /// @param ofService the ports to which nodes send the connections of the task's service
     void match(Set<HostPortKey> ofService, OverlayNetwork ingress, Deviations findings) throws IOException {
-        Set<HostPortKey> wanted = new HashSet<>(ofService);
+        Set<HostPortKey> desired = new HashSet<>(ofService);
         plan.task()
                 .hostPorts()
                 .forEach(port ->
-                        HostPortKey.of(port.protocol(), port.targetPort(), "").ifPresent(wanted::add));
-        if (!wanted.containsAll(open) && !isBackend(ingress)) {
+                        HostPortKey.of(port.protocol(), port.targetPort(), "").ifPresent(desired::add));
+        if (!desired.containsAll(open) && !isBackend(ingress)) {
             // The task is about to stop, and other nodes may not know yet.
-            wanted.addAll(open);
+            desired.addAll(open);
         }
-        if (!wanted.equals(open)) {
-            open = wanted;
-            members = wanted.stream()
+        if (!desired.equals(open)) {
+            open = desired;
+            members = desired.stream()
                     .map(port -> SetTable.Member.of("open", port.mapKey()))
                     .collect(Collectors.toSet());
         }

@@ -26,13 +26,13 @@ final class NamespaceChanges implements Closeable {
     /// Runs a comparison, unless the same things were wanted last time and nothing has changed since.
     ///
     /// @param found the comparison adds a sentence for each problem
-    void match(List<?> wanted, List<String> found, Deviations findings, Comparison comparison) throws IOException {
-        if (findings.isDeep() || !wanted.equals(lastMatched) || !isUnchanged()) {
+    void match(List<?> desired, List<String> found, Deviations findings, Comparison comparison) throws IOException {
+        if (findings.isDeep() || !desired.equals(lastMatched) || !isUnchanged()) {
             lastMatched = List.of();
             int problems = found.size();
             comparison.run();
             if (findings.isMending() && found.size() == problems) {
-                lastMatched = wanted;
+                lastMatched = desired;
             }
         }
         markUnchanged();

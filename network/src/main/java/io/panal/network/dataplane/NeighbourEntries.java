@@ -24,9 +24,9 @@ record NeighbourEntries(Netlink netlink, String where) {
     private static final int MESSAGES_AT_ONCE = 300;
 
     /// A request for one entry, with a description of the wanted entry.
-    record Change(String wanted, NetlinkMessage message, boolean isRemoval) {
-        static Change added(String wanted, NetlinkMessage message) {
-            return new Change(wanted, message, false);
+    record Change(String desired, NetlinkMessage message, boolean isRemoval) {
+        static Change added(String desired, NetlinkMessage message) {
+            return new Change(desired, message, false);
         }
 
         static Change removed(NetlinkMessage message) {
@@ -39,9 +39,9 @@ record NeighbourEntries(Netlink netlink, String where) {
     /// @param changes the changes, by a description of what was found
     void change(String what, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
-        String asWanted =
-                Deviations.summary(changes.values().stream().map(Change::wanted).toList());
-        if (findings.mendsUnless(changes.isEmpty(), where, what, found, asWanted)) {
+        String asDesired = Deviations.summary(
+                changes.values().stream().map(Change::desired).toList());
+        if (findings.mendsUnless(changes.isEmpty(), where, what, found, asDesired)) {
             // Additions first: if a MAC moves to another port, the new entry
             // replaces the old one, and there is no moment without an entry.
             List<NetlinkMessage> messages = changes.values().stream()

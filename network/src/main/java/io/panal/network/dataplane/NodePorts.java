@@ -69,18 +69,18 @@ final class NodePorts implements Closeable {
             throws IOException {
         Optional<OverlayNetwork> ingress = state.flatMap(NetworkState::ingress);
         Optional<OverlayNetwork> ipv6 = ingress.filter(Ipv6Aliases::areIn);
-        Map<HostPortKey, List<HostTable.Target>> wanted = new TreeMap<>();
+        Map<HostPortKey, List<HostTable.Target>> desired = new TreeMap<>();
         for (OverlayNetwork.Published port :
                 ingress.map(OverlayNetwork::published).orElse(List.of())) {
             HostPortKey.of(port.protocol(), port.publishedPort(), port.address())
                     .ifPresentOrElse(
-                            key -> wanted.put(key, targets(port, ipv6.isPresent())),
+                            key -> desired.put(key, targets(port, ipv6.isPresent())),
                             () -> found.add("port %d/%s is not published: Panal supports only tcp and udp"
                                     .formatted(port.publishedPort(), port.protocol())));
         }
         for (TaskPlan plan : tasks) {
             targets(plan, ipv6).forEach((key, ofPort) -> {
-                if (wanted.put(key, ofPort) != null) {
+                if (desired.put(key, ofPort) != null) {
                     // The managers do not know the ports of
                     // standalone containers.
                     found.add(
@@ -89,11 +89,11 @@ final class NodePorts implements Closeable {
                 }
             });
         }
-        hold(wanted, preparing, found);
-        reservations.relayTo(relayed(wanted));
-        boolean hasIpv6Only = wanted.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
+        hold(desired, preparing, found);
+        reservations.relayTo(relayed(desired));
+        boolean hasIpv6Only = desired.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
         HostTable.ContainerNetworks networks =
-                new HostTable.ContainerNetworks(gateway.subnet(), bridges.wanted(), RoutedPorts.of(tasks, bridges));
+                new HostTable.ContainerNetworks(gateway.subnet(), bridges.desired(), RoutedPorts.of(tasks, bridges));
         List<String> devices = new ArrayList<>(networks.devices());
         ingress.ifPresent(_ -> devices.addFirst(HostTable.INGRESS));
         List<String> direct = networks.bridges().stream()
@@ -101,7 +101,7 @@ final class NodePorts implements Closeable {
                         bridge.has(BridgeNetwork.Mode.ROUTED) || bridge.has(BridgeNetwork.Mode.NAT_UNPROTECTED))
                 .map(BridgeNetwork::device)
                 .toList();
-        firewall.forwards(devices, direct, reachingSockets(wanted, ipv6.isPresent() || hasIpv6Only));
+        firewall.forwards(devices, direct, reachingSockets(desired, ipv6.isPresent() || hasIpv6Only));
         if (!networks.isEmpty()) {
             return table.match(
                     new HostTable.RuleInputs(
@@ -111,7 +111,7 @@ final class NodePorts implements Closeable {
                             networks,
                             ipv6.isPresent() || hasIpv6Only,
                             state.map(NetworkState::dataPathPort)),
-                    wanted);
+                    desired);
         }
         table.remove();
         return Set.of();
@@ -125,9 +125,9 @@ final class NodePorts implements Closeable {
     }
 
     /// The ports that the kernel cannot redirect for clients of some family, which therefore connect to this host.
-    private static List<HostPortKey> reachingSockets(Map<HostPortKey, List<HostTable.Target>> wanted, boolean ipv6) {
+    private static List<HostPortKey> reachingSockets(Map<HostPortKey, List<HostTable.Target>> desired, boolean ipv6) {
         List<HostPortKey> ports = new ArrayList<>();
-        wanted.forEach((key, targets) -> {
+        desired.forEach((key, targets) -> {
             PortScope scope = PortScope.of(key);
             boolean lacksIpv4 = scope.hasIpv4() && targets.stream().allMatch(HostTable.Target::isIpv6Only);
             boolean lacksIpv6 = scope.hasIpv6()
@@ -141,9 +141,9 @@ final class NodePorts implements Closeable {
     }
 
     /// The ports whose tasks a relay cannot reach through the same port of 127.0.0.1.
-    private static Map<HostPortKey, List<InetSocketAddress>> relayed(Map<HostPortKey, List<HostTable.Target>> wanted) {
+    private static Map<HostPortKey, List<InetSocketAddress>> relayed(Map<HostPortKey, List<HostTable.Target>> desired) {
         Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
-        wanted.forEach((key, targets) -> {
+        desired.forEach((key, targets) -> {
             if (PortScope.of(key) == PortScope.ONE_IPV6 || targets.stream().anyMatch(HostTable.Target::isIpv6Only)) {
                 relayed.put(
                         key,
@@ -182,12 +182,12 @@ final class NodePorts implements Closeable {
         return targets;
     }
 
-    private void hold(Map<HostPortKey, List<HostTable.Target>> wanted, List<TaskPlan> preparing, List<String> found)
+    private void hold(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> found)
             throws IOException {
-        Set<HostPortKey> keep = new HashSet<>(wanted.keySet());
+        Set<HostPortKey> keep = new HashSet<>(desired.keySet());
         preparing.forEach(plan -> keep.addAll(plan.hostPortKeys()));
         reservations.keep(keep);
-        for (HostPortKey port : List.copyOf(wanted.keySet())) {
+        for (HostPortKey port : List.copyOf(desired.keySet())) {
             try {
                 reservations.reserveOrAwait(port);
             } catch (PortTakenException taken) {
@@ -197,7 +197,7 @@ final class NodePorts implements Closeable {
                 }
                 // Another program uses the port; a redirection would
                 // take its clients away.
-                wanted.remove(port);
+                desired.remove(port);
                 found.add(taken.getMessage() + "; this node publishes it as soon as it is free");
             }
         }
@@ -216,10 +216,10 @@ final class NodePorts implements Closeable {
     }
 
     /// Reserves all ports of a new task, or none.
-    void reserve(List<TaskNetwork.HostPort> wanted) throws IOException {
+    void reserve(List<TaskNetwork.HostPort> desired) throws IOException {
         List<HostPortKey> held = new ArrayList<>();
         try {
-            for (TaskNetwork.HostPort port : wanted) {
+            for (TaskNetwork.HostPort port : desired) {
                 if (port.publishedPort() == TaskNetwork.HostPort.ROUTED) {
                     continue;
                 }
@@ -243,8 +243,8 @@ final class NodePorts implements Closeable {
     }
 
     /// Reserves the ports that a changed task did not have before. The next [#match] releases the old ones.
-    void reserveNew(List<TaskNetwork.HostPort> before, List<TaskNetwork.HostPort> wanted) throws IOException {
-        reserve(wanted.stream().filter(port -> !before.contains(port)).toList());
+    void reserveNew(List<TaskNetwork.HostPort> before, List<TaskNetwork.HostPort> desired) throws IOException {
+        reserve(desired.stream().filter(port -> !before.contains(port)).toList());
     }
 
     /// Reserves the ports of a task that an earlier daemon has attached.

@@ -70,13 +70,13 @@ final class OverlayBridge implements Closeable {
     /// @param encrypted carries encrypted overlays, instead of VXLAN
     record Underlay(InetAddress address, int port, int mtu, Netlink host, EncryptedNetworks encrypted) {
         /// The MTU of an overlay: the MTU between the nodes, minus the tunnel's headers.
-        int overlayMtu(OverlayNetwork wanted) {
-            return (wanted.mtu() > 0 ? wanted.mtu() : mtu) - overhead(wanted);
+        int overlayMtu(OverlayNetwork desired) {
+            return (desired.mtu() > 0 ? desired.mtu() : mtu) - overhead(desired);
         }
 
         /// The bytes that the tunnel adds to a packet of an overlay.
-        private int overhead(OverlayNetwork wanted) {
-            if (wanted.keys().isPresent()) {
+        private int overhead(OverlayNetwork desired) {
+            if (desired.keys().isPresent()) {
                 return EncryptionLink.OVERHEAD_BYTES;
             }
             return address.getAddress().length == 4 ? 50 : 70;
@@ -134,20 +134,20 @@ final class OverlayBridge implements Closeable {
     /// Makes bridge, tunnel and the entries for remote endpoints match.
     ///
     /// @param local addresses of endpoints on this node, even if the peers contain them
-    void match(OverlayNetwork wanted, Underlay underlay, Set<InetAddress> local, Deviations findings)
+    void match(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
-        String where = "network " + wanted.name();
-        Optional<Shape> next = Optional.of(new Shape(wanted.vni(), wanted.mtu(), underlay));
+        String where = "network " + desired.name();
+        Optional<Shape> next = Optional.of(new Shape(desired.vni(), desired.mtu(), underlay));
         // The kernels agree on directPeers without orders, so encrypted overlays are always
         // compared.
         boolean isUnchanged =
-                !findings.isDeep() && wanted.keys().isEmpty() && next.equals(shape) && changes.isUnchanged();
+                !findings.isDeep() && desired.keys().isEmpty() && next.equals(shape) && changes.isUnchanged();
         if (isUnchanged) {
-            updatePeers(peers(wanted, local), where);
+            updatePeers(peers(desired, local), where);
             return;
         }
         shape = Optional.empty();
-        mtu = underlay.overlayMtu(wanted);
+        mtu = underlay.overlayMtu(desired);
         boolean exists = Links.find(inside, BRIDGE).isPresent();
         if (findings.mendsUnless(exists, where, "interface " + BRIDGE, MISSING, Deviations.PRESENT)) {
             inside.send(Links.bridge(BRIDGE, mtu), Links.up(LOOPBACK));
@@ -158,19 +158,19 @@ final class OverlayBridge implements Closeable {
         }
         Links.Link bridge = Links.required(inside, BRIDGE);
         matchLink(where, bridge, findings);
-        if (wanted.keys().isPresent() && findings.isDeep()) {
-            matchKeys(wanted, underlay, findings);
+        if (desired.keys().isPresent() && findings.isDeep()) {
+            matchKeys(desired, underlay, findings);
         }
-        Optional<Links.Link> tunnel = matchTunnel(wanted, underlay, bridge, findings);
+        Optional<Links.Link> tunnel = matchTunnel(desired, underlay, bridge, findings);
         if (tunnel.isPresent()) {
-            Map<InetAddress, InetAddress> peers = peers(wanted, local);
+            Map<InetAddress, InetAddress> peers = peers(desired, local);
             ForwardingEntries entries = new ForwardingEntries(inside, where);
             int port = tunnel.get().index();
-            if (wanted.keys().isPresent()) {
+            if (desired.keys().isPresent()) {
                 directPeers =
-                        findings.isDeep() ? directPeers : underlay.encrypted().directPeers(wanted.id());
-                entries.match(port, matchDirect(wanted, underlay, bridge, findings), directPeers, peers, findings);
-                underlay.encrypted().update(wanted);
+                        findings.isDeep() ? directPeers : underlay.encrypted().directPeers(desired.id());
+                entries.match(port, matchDirect(desired, underlay, bridge, findings), directPeers, peers, findings);
+                underlay.encrypted().update(desired);
             } else {
                 entries.match(port, peers, findings);
             }
@@ -190,14 +190,14 @@ final class OverlayBridge implements Closeable {
     }
 
     /// @return index of the VXLAN interface for nodes whose kernels encrypt; empty if this node's kernel does not
-    private OptionalInt matchDirect(OverlayNetwork wanted, Underlay underlay, Links.Link bridge, Deviations findings)
+    private OptionalInt matchDirect(OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings)
             throws IOException {
         if (!underlay.encrypted().usesKernel()) {
             return OptionalInt.empty();
         }
-        String where = "network " + wanted.name();
-        DirectTunnel.Wanted direct =
-                new DirectTunnel.Wanted(wanted.vni(), underlay.encrypted().advertised(), underlay.port(), mtu);
+        String where = "network " + desired.name();
+        DirectTunnel.Desired direct =
+                new DirectTunnel.Desired(desired.vni(), underlay.encrypted().advertised(), underlay.port(), mtu);
         Optional<Links.Link> port = new DirectTunnel(namespace, inside).match(direct, underlay.host(), where, findings);
         if (port.isEmpty()) {
             return OptionalInt.empty();
@@ -209,9 +209,9 @@ final class OverlayBridge implements Closeable {
 
     /// Checks the kernel's IPsec keys. If one is missing, the tunnel is created again with new keys, because the
     /// kernel must not get the same key twice.
-    private void matchKeys(OverlayNetwork wanted, Underlay underlay, Deviations findings) throws IOException {
-        boolean isComplete = underlay.encrypted().isComplete(wanted.id(), wanted.vni());
-        if (findings.mendsUnless(isComplete, "network " + wanted.name(), "IPsec keys", MISSING, Deviations.PRESENT)) {
+    private void matchKeys(OverlayNetwork desired, Underlay underlay, Deviations findings) throws IOException {
+        boolean isComplete = underlay.encrypted().isComplete(desired.id(), desired.vni());
+        if (findings.mendsUnless(isComplete, "network " + desired.name(), "IPsec keys", MISSING, Deviations.PRESENT)) {
             inside.send(Links.remove(TUNNEL));
         }
     }
@@ -228,24 +228,24 @@ final class OverlayBridge implements Closeable {
 
     /// @return the tunnel interface; empty if it is missing and may not be created now
     private Optional<Links.Link> matchTunnel(
-            OverlayNetwork wanted, Underlay underlay, Links.Link bridge, Deviations findings) throws IOException {
-        String where = "network " + wanted.name();
+            OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings) throws IOException {
+        String where = "network " + desired.name();
         String what = "interface " + TUNNEL;
-        boolean isEncrypted = wanted.keys().isPresent();
+        boolean isEncrypted = desired.keys().isPresent();
         String mark = "panal %s%d %s %d"
                 .formatted(
                         isEncrypted ? "encrypted " : "",
-                        wanted.vni(),
+                        desired.vni(),
                         underlay.address().getHostAddress(),
                         underlay.port());
         Optional<Links.Link> existing = Links.find(inside, TUNNEL);
         boolean right = existing.filter(link -> link.alias().equals(mark)).isPresent()
-                && (!isEncrypted || underlay.encrypted().isActive(wanted.id()));
+                && (!isEncrypted || underlay.encrypted().isActive(desired.id()));
         String found = existing.map(link -> link.alias().isEmpty() ? "without an alias" : link.alias())
                 .orElse(MISSING);
         if (findings.mendsUnless(right, where, what, found, mark)) {
             try {
-                createTunnel(wanted, underlay);
+                createTunnel(desired, underlay);
                 int index = Links.required(inside, TUNNEL).index();
                 inside.send(
                         Links.master(index, bridge.index()),
@@ -255,7 +255,7 @@ final class OverlayBridge implements Closeable {
             } catch (KernelException refused) {
                 boolean isTaken =
                         refused.error() == KernelException.EEXIST || refused.error() == KernelException.EADDRINUSE;
-                throw isTaken ? taken(wanted, underlay, refused) : refused;
+                throw isTaken ? taken(desired, underlay, refused) : refused;
             }
         }
         Optional<Links.Link> tunnel = Links.find(inside, TUNNEL);
@@ -266,25 +266,25 @@ final class OverlayBridge implements Closeable {
         return tunnel;
     }
 
-    private void createTunnel(OverlayNetwork wanted, Underlay underlay) throws IOException {
+    private void createTunnel(OverlayNetwork desired, Underlay underlay) throws IOException {
         inside.send(Links.remove(TUNNEL));
-        if (wanted.keys().isPresent()) {
+        if (desired.keys().isPresent()) {
             directPeers = Set.of();
-            underlay.encrypted().start(wanted, TUNNEL, namespace);
+            underlay.encrypted().start(desired, TUNNEL, namespace);
             inside.send(Links.mtu(Links.required(inside, TUNNEL).index(), mtu));
             return;
         }
         try (OpenDescriptor here = namespace.open()) {
             underlay.host()
                     .send(Links.vxlan(
-                            new Links.Vxlan(TUNNEL, wanted.vni(), underlay.address(), underlay.port(), mtu, here)));
+                            new Links.Vxlan(TUNNEL, desired.vni(), underlay.address(), underlay.port(), mtu, here)));
         }
     }
 
-    private static IOException taken(OverlayNetwork wanted, Underlay underlay, KernelException refused) {
+    private static IOException taken(OverlayNetwork desired, Underlay underlay, KernelException refused) {
         return new IOException(
                 "another program on this node, such as dockerd in a swarm, uses VXLAN id %d or UDP port %d: `ip -d link show type vxlan` and `ss -lunp 'sport = :%2$d'` show which; a swarm created with another --data-path-port avoids the conflict"
-                        .formatted(wanted.vni(), underlay.port()),
+                        .formatted(desired.vni(), underlay.port()),
                 refused);
     }
 
@@ -297,9 +297,9 @@ final class OverlayBridge implements Closeable {
     }
 
     /// The endpoints on other nodes, with the hosts of those nodes.
-    private static Map<InetAddress, InetAddress> peers(OverlayNetwork wanted, Set<InetAddress> local) {
+    private static Map<InetAddress, InetAddress> peers(OverlayNetwork desired, Set<InetAddress> local) {
         Map<InetAddress, InetAddress> peers = new LinkedHashMap<>();
-        for (OverlayNetwork.Peer peer : wanted.peers()) {
+        for (OverlayNetwork.Peer peer : desired.peers()) {
             InetAddress address = InetAddress.ofLiteral(peer.ip());
             if (!local.contains(address)) {
                 peers.put(address, InetAddress.ofLiteral(peer.host()));

@@ -70,20 +70,20 @@ final class Overlays implements Closeable {
     }
 
     /// Makes all overlays match. An overlay that is not wanted any more is removed after its last task.
-    void match(NetworkState wanted, LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
+    void match(NetworkState desired, LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
         unusable.clear();
         OverlayBridge.Underlay underlay;
         try {
-            underlay = underlay(wanted);
+            underlay = underlay(desired);
         } catch (IOException failure) {
-            wanted.overlays().forEach(overlay -> unusable.put(overlay.id(), sentence(overlay, failure)));
+            desired.overlays().forEach(overlay -> unusable.put(overlay.id(), sentence(overlay, failure)));
             throw failure;
         }
         if (findings.isMending()) {
-            matchEncryption(wanted, underlay);
-            removeOthers(wanted, tasks.plans());
+            matchEncryption(desired, underlay);
+            removeOthers(desired, tasks.plans());
         }
-        for (OverlayNetwork overlay : wanted.overlays()) {
+        for (OverlayNetwork overlay : desired.overlays()) {
             try {
                 match(overlay, underlay, tasks, findings);
                 matchVethPairs(overlay, tasks.readyPlans(), found, findings);
@@ -94,35 +94,35 @@ final class Overlays implements Closeable {
         }
     }
 
-    private void matchEncryption(NetworkState wanted, OverlayBridge.Underlay underlay) throws IOException {
-        if (wanted.overlays().stream().allMatch(overlay -> overlay.keys().isEmpty())) {
+    private void matchEncryption(NetworkState desired, OverlayBridge.Underlay underlay) throws IOException {
+        if (desired.overlays().stream().allMatch(overlay -> overlay.keys().isEmpty())) {
             encrypted.close();
             return;
         }
-        InetAddress advertised = InetAddress.ofLiteral(wanted.nodeAddress());
-        encrypted.setLocal(new EncryptionLink.Local(advertised, underlay.address(), wanted.encryptionPort()));
+        InetAddress advertised = InetAddress.ofLiteral(desired.nodeAddress());
+        encrypted.setLocal(new EncryptionLink.Local(advertised, underlay.address(), desired.encryptionPort()));
     }
 
     private static String sentence(OverlayNetwork overlay, IOException failure) {
         return "network %s is not usable on this node: %s".formatted(overlay.name(), failure.getMessage());
     }
 
-    private OverlayBridge.Underlay underlay(NetworkState wanted) throws IOException {
-        InetAddress address = InetAddress.ofLiteral(wanted.nodeAddress());
+    private OverlayBridge.Underlay underlay(NetworkState desired) throws IOException {
+        InetAddress address = InetAddress.ofLiteral(desired.nodeAddress());
         Routes.LinkAddress source = sourceAddress(address)
                 .orElseThrow(() -> new IOException(
                         ("no interface of this node has the address %s: use an address that" + " `ip address` shows")
-                                .formatted(wanted.nodeAddress())));
+                                .formatted(desired.nodeAddress())));
         int mtu = Links.find(route, source.link()).map(Links.Link::mtu).orElse(ETHERNET_MTU);
         // The MTU of the loopback device is larger than that of any network card.
         return new OverlayBridge.Underlay(
-                source.address(), wanted.dataPathPort(), Math.min(mtu, LARGEST_MTU), route, encrypted);
+                source.address(), desired.dataPathPort(), Math.min(mtu, LARGEST_MTU), route, encrypted);
     }
 
     /// Whether an overlay's MTU is large enough for IPv6; true while the node's address is missing.
-    boolean canHaveIpv6(NetworkState wanted, OverlayNetwork overlay) {
+    boolean canHaveIpv6(NetworkState desired, OverlayNetwork overlay) {
         try {
-            return underlay(wanted).overlayMtu(overlay) >= SMALLEST_IPV6_MTU;
+            return underlay(desired).overlayMtu(overlay) >= SMALLEST_IPV6_MTU;
         } catch (IOException unknown) {
             return true;
         }
@@ -151,9 +151,9 @@ final class Overlays implements Closeable {
         }
     }
 
-    private void removeOthers(NetworkState wanted, List<TaskPlan> plans) throws IOException {
+    private void removeOthers(NetworkState desired, List<TaskPlan> plans) throws IOException {
         Set<String> keep = new HashSet<>();
-        wanted.overlays().forEach(overlay -> keep.add(fileName(overlay)));
+        desired.overlays().forEach(overlay -> keep.add(fileName(overlay)));
         for (Path file : Dataplane.files(place.overlays())) {
             String name = file.getFileName().toString();
             boolean inUse =

@@ -32,13 +32,13 @@ final class ParentInterfaces {
     }
 
     /// Sets the wanted networks; [#match] creates their interfaces.
-    void want(List<ParentNetwork> wanted) {
+    void want(List<ParentNetwork> desired) {
         networks.clear();
-        wanted.forEach(network -> networks.put(network.id(), network));
+        desired.forEach(network -> networks.put(network.id(), network));
         isKnown = true;
     }
 
-    List<ParentNetwork> wanted() {
+    List<ParentNetwork> desired() {
         return List.copyOf(networks.values());
     }
 
@@ -104,7 +104,8 @@ final class ParentInterfaces {
                 try {
                     host.send(Links.vlan(device, carrier.index(), number), Links.alias(device, MARK));
                 } catch (KernelException refused) {
-                    throw new IOException("failed to create %s vlan link: %s".formatted(device, why(refused)), refused);
+                    throw new IOException(
+                            "failed to create %s vlan link: %s".formatted(device, reason(refused)), refused);
                 }
             }
             case ParentNetwork.Parent.Isolated(String device) ->
@@ -120,7 +121,7 @@ final class ParentInterfaces {
         host.send(Links.up(parent.device()));
     }
 
-    private static String why(KernelException refused) {
+    private static String reason(KernelException refused) {
         return refused.error() == KernelException.EOPNOTSUPP
                 ? "operation not supported: this kernel lacks the interface type"
                 : String.valueOf(refused.getMessage());
@@ -130,12 +131,12 @@ final class ParentInterfaces {
     ///
     /// @throws IOException if that fails; the message is for users
     ParentNetwork required(String networkId) throws IOException {
-        ParentNetwork wanted = networks.get(networkId);
-        if (wanted == null) {
+        ParentNetwork desired = networks.get(networkId);
+        if (desired == null) {
             throw new IOException("network %s not found".formatted(networkId));
         }
-        match(wanted, Deviations.ordered());
-        return wanted;
+        match(desired, Deviations.ordered());
+        return desired;
     }
 
     /// Creates an interface on the network's parent in a task's namespace.
@@ -146,7 +147,7 @@ final class ParentInterfaces {
         } catch (KernelException refused) {
             throw new IOException(
                     "failed to create the %s port: %s"
-                            .formatted(network.childType().kind(), why(refused)),
+                            .formatted(network.childType().kind(), reason(refused)),
                     refused);
         }
     }

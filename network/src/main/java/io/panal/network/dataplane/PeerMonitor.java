@@ -126,9 +126,9 @@ final class PeerMonitor implements Closeable {
         }
     }
 
-    private static Duration atLeast(Duration wanted, int hosts) {
+    private static Duration atLeast(Duration desired, int hosts) {
         Duration needed = PER_HOST.multipliedBy(hosts);
-        return needed.compareTo(wanted) > 0 ? needed : wanted;
+        return needed.compareTo(desired) > 0 ? needed : desired;
     }
 
     private void update(Set<InetAddress> now) {

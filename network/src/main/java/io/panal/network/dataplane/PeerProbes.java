@@ -154,29 +154,29 @@ public final class PeerProbes {
     private static boolean passes(Surroundings.Peer self, Surroundings.Peer peer) {
         return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
                 ? isHostThere(peer)
-                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.Answer.SILENT;
+                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.Response.SILENT;
     }
 
     private static boolean isHostThere(Surroundings.Peer peer) {
-        return knock(peer.address(), peer.port()) != Candidacy.Answer.SILENT;
+        return knock(peer.address(), peer.port()) != Candidacy.Response.SILENT;
     }
 
     /// Opens a TCP connection to an IP address, and closes it.
-    public static Candidacy.Answer knock(String address, int port) {
+    public static Candidacy.Response knock(String address, int port) {
         return knock(Optional.empty(), address, port);
     }
 
-    private static Candidacy.Answer knock(Optional<String> from, String address, int port) {
+    private static Candidacy.Response knock(Optional<String> from, String address, int port) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             if (from.isPresent()) {
                 socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from.get()), 0));
             }
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), port), TIMEOUT_MILLIS);
-            return Candidacy.Answer.LISTENS;
+            return Candidacy.Response.LISTENS;
         } catch (IOException | IllegalArgumentException failed) {
             return SocketFailure.of(failed) == SocketFailure.REFUSED
-                    ? Candidacy.Answer.REFUSES
-                    : Candidacy.Answer.SILENT;
+                    ? Candidacy.Response.REFUSES
+                    : Candidacy.Response.SILENT;
         }
     }
 }

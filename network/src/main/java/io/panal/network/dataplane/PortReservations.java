@@ -118,10 +118,10 @@ final class PortReservations implements Closeable {
     }
 
     /// Releases all other ports.
-    void keep(Set<HostPortKey> wanted) throws IOException {
-        owners.keySet().retainAll(wanted);
+    void keep(Set<HostPortKey> desired) throws IOException {
+        owners.keySet().retainAll(desired);
         Set<HostPortKey> gone = new TreeSet<>(sockets.keySet());
-        gone.removeAll(wanted);
+        gone.removeAll(desired);
         for (HostPortKey port : gone) {
             release(port);
         }

@@ -13,8 +13,8 @@ public final class PortTakenException extends IOException {
 
     private final String owner;
 
-    private PortTakenException(String why) {
-        super(why);
+    private PortTakenException(String reason) {
+        super(reason);
         owner = "";
         dockerMessage = "";
     }

@@ -94,10 +94,10 @@ final class TaskAttachments {
     }
 
     /// Sets the wanted state of the cluster's networks; changes nothing in the kernel.
-    void want(NetworkState wanted) {
-        state = Optional.of(wanted);
+    void want(NetworkState desired) {
+        state = Optional.of(desired);
         boolean had = hasAliases;
-        hasAliases = wanted.ingress().filter(Ipv6Aliases::areIn).isPresent();
+        hasAliases = desired.ingress().filter(Ipv6Aliases::areIn).isPresent();
         aliasesReturned = hasAliases && !had;
     }
 
@@ -110,8 +110,8 @@ final class TaskAttachments {
     }
 
     void matchNames() {
-        List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().wanted());
-        hostNetworks.addAll(devices.parents().wanted());
+        List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().desired());
+        hostNetworks.addAll(devices.parents().desired());
         tasks.matchNames(state, hostNetworks);
     }
 
@@ -163,12 +163,12 @@ final class TaskAttachments {
     ///
     /// @throws PortTakenException if one of its host ports is in use
     /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
-    Sandbox attach(TaskNetwork wanted) throws IOException {
-        Optional<Sandbox> changed = change(wanted);
+    Sandbox attach(TaskNetwork desired) throws IOException {
+        Optional<Sandbox> changed = change(desired);
         if (changed.isPresent()) {
             return changed.get();
         }
-        Preparation preparation = prepare(wanted);
+        Preparation preparation = prepare(desired);
         try {
             finish(preparation.plan(), create(preparation));
         } catch (IOException | RuntimeException failure) {
@@ -179,27 +179,27 @@ final class TaskAttachments {
     }
 
     /// Changes the network of a running task; empty if the task has none, or if it cannot be changed.
-    private Optional<Sandbox> change(TaskNetwork wanted) throws IOException {
+    private Optional<Sandbox> change(TaskNetwork desired) throws IOException {
         lock.lock();
         try {
-            Optional<TaskPlan> now = tasks.find(wanted.taskId());
-            if (now.isPresent() && now.get().task().equals(wanted)) {
+            Optional<TaskPlan> now = tasks.find(desired.taskId());
+            if (now.isPresent() && now.get().task().equals(desired)) {
                 return Optional.of(sandbox(now.get()));
             }
-            Optional<TaskNamespace> namespace = tasks.namespace(wanted.taskId());
-            if (now.filter(plan -> plan.canChangeTo(wanted)).isEmpty() || namespace.isEmpty()) {
+            Optional<TaskNamespace> namespace = tasks.namespace(desired.taskId());
+            if (now.filter(plan -> plan.canChangeTo(desired)).isEmpty() || namespace.isEmpty()) {
                 return Optional.empty();
             }
-            return Optional.of(sandbox(reconnect(now.get(), wanted, namespace.get())));
+            return Optional.of(sandbox(reconnect(now.get(), desired, namespace.get())));
         } finally {
             lock.unlock();
         }
     }
 
-    private TaskPlan reconnect(TaskPlan before, TaskNetwork wanted, TaskNamespace namespace) throws IOException {
-        boolean needsGateway = before.gatewayAddress().isEmpty() && needsGatewayBridge(wanted);
+    private TaskPlan reconnect(TaskPlan before, TaskNetwork desired, TaskNamespace namespace) throws IOException {
+        boolean needsGateway = before.gatewayAddress().isEmpty() && needsGatewayBridge(desired);
         TaskPlan next = before.changedTo(
-                wanted,
+                desired,
                 devices::hostNetwork,
                 needsGateway ? Optional.of(devices.gateway().allocate()) : before.gatewayAddress());
         List<TaskEndpoint> removed = before.endpoints().stream()
@@ -257,15 +257,15 @@ final class TaskAttachments {
     /// The state between the two locked steps of an attach. The kernel works without the lock meanwhile.
     private record Preparation(TaskPlan plan, Map<String, VethPairs.Connector> connectors) {}
 
-    private Preparation prepare(TaskNetwork wanted) throws IOException {
+    private Preparation prepare(TaskNetwork desired) throws IOException {
         lock.lock();
         try {
-            detach(wanted.taskId());
-            Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(wanted);
-            TaskPlan plan = plan(wanted);
+            detach(desired.taskId());
+            Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired);
+            TaskPlan plan = plan(desired);
             tasks.prepare(plan);
             try {
-                place.plan(wanted.taskId()).write(plan);
+                place.plan(desired.taskId()).write(plan);
             } catch (IOException | RuntimeException failure) {
                 // A full disk, for example, must not keep the addresses
                 // and ports reserved.
@@ -278,16 +278,16 @@ final class TaskAttachments {
         }
     }
 
-    private TaskPlan plan(TaskNetwork wanted) throws IOException {
-        boolean needsGateway = needsGatewayBridge(wanted);
+    private TaskPlan plan(TaskNetwork desired) throws IOException {
+        boolean needsGateway = needsGatewayBridge(desired);
         if (needsGateway && state.isEmpty()) {
             devices.enableForwarding(Deviations.ordered());
             devices.gateway().match(List.of(), Deviations.ordered());
             matchPorts(new ArrayList<>());
         }
-        devices.ports().reserve(wanted.hostPorts());
+        devices.ports().reserve(desired.hostPorts());
         return TaskPlan.of(
-                wanted,
+                desired,
                 ingressId(),
                 devices::hostNetwork,
                 needsGateway ? Optional.of(devices.gateway().allocate()) : Optional.empty());
@@ -298,16 +298,16 @@ final class TaskAttachments {
     }
 
     /// Whether the task needs the gateway bridge, because none of its networks gives it the access that it needs.
-    private boolean needsGatewayBridge(TaskNetwork wanted) {
-        boolean throughIngress = wanted.isInMesh(ingressId());
-        boolean isOnBridge = wanted.attachments().stream()
+    private boolean needsGatewayBridge(TaskNetwork desired) {
+        boolean throughIngress = desired.isInMesh(ingressId());
+        boolean isOnBridge = desired.attachments().stream()
                 .anyMatch(each -> devices.bridges().find(each.networkId()).isPresent());
         // A macvlan or ipvlan network gives access to the outside, but no port
         // of this node leads to it.
-        boolean hasParentNetwork = wanted.attachments().stream()
+        boolean hasParentNetwork = desired.attachments().stream()
                 .anyMatch(each -> devices.parents().find(each.networkId()).isPresent());
         boolean needsAccess =
-                (wanted.gateway() && !hasParentNetwork) || !wanted.hostPorts().isEmpty();
+                (desired.gateway() && !hasParentNetwork) || !desired.hostPorts().isEmpty();
         return needsAccess && !throughIngress && !isOnBridge;
     }
 

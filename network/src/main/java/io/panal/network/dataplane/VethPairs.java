@@ -42,9 +42,9 @@ final class VethPairs {
     /// The connectors of a task's networks, by network id.
     ///
     /// @throws IOException if a network cannot be used; the message tells users why
-    Map<String, Connector> connectors(TaskNetwork wanted) throws IOException {
+    Map<String, Connector> connectors(TaskNetwork desired) throws IOException {
         Map<String, Connector> connectors = new HashMap<>();
-        for (TaskNetwork.Attachment attachment : wanted.attachments()) {
+        for (TaskNetwork.Attachment attachment : desired.attachments()) {
             connectors.put(attachment.networkId(), connector(attachment.networkId()));
         }
         return connectors;

@@ -28,7 +28,7 @@ final class ActiveNetwork {
     /// By generation of the network's key. They are cached, because anybody can send handshakes, so each
     /// must be cheap to reject.
     private final Map<Integer, byte[]> handshakeKeys = new HashMap<>();
-    private EncryptedNetwork wanted;
+    private EncryptedNetwork desired;
 
     /// What all encrypted networks of a node share.
     ///
@@ -52,12 +52,12 @@ final class ActiveNetwork {
         }
     }
 
-    ActiveNetwork(EncryptedNetwork wanted, TunnelDevice device, Shared shared) throws IOException {
-        this.wanted = wanted;
+    ActiveNetwork(EncryptedNetwork desired, TunnelDevice device, Shared shared) throws IOException {
+        this.desired = desired;
         this.device = device;
         this.shared = shared;
         this.context =
-                new Peer.Context(wanted.id(), wanted.vni(), shared.random().next());
+                new Peer.Context(desired.id(), desired.vni(), shared.random().next());
         this.kernelTunnels = shared.kernel().isPresent()
                 ? Optional.of(KernelTunnels.open(
                         new KernelTunnels.Ends(
@@ -97,14 +97,14 @@ final class ActiveNetwork {
     ///
     /// @throws IOException if the network must be started again
     void update(EncryptedNetwork next) throws IOException {
-        OverlayKeys keys = next.keys().present() >= wanted.keys().present() ? next.keys() : wanted.keys();
-        wanted = new EncryptedNetwork(next.id(), next.vni(), keys, next.hostOfMac());
+        OverlayKeys keys = next.keys().present() >= desired.keys().present() ? next.keys() : desired.keys();
+        desired = new EncryptedNetwork(next.id(), next.vni(), keys, next.hostOfMac());
         handshakeKeys.clear();
         peers.values().forEach(peer -> peer.forgetOldKeys(keys));
         if (kernelTunnels.isPresent()) {
             kernelTunnels.get().update(keys);
         }
-        for (Inet4Address host : wanted.hostOfMac().values()) {
+        for (Inet4Address host : desired.hostOfMac().values()) {
             peers.computeIfAbsent(host, this::newPeer);
         }
         peers.values().forEach(this::contactUnknown);
@@ -139,11 +139,11 @@ final class ActiveNetwork {
     }
 
     private void sendHandshake(Peer peer, long challenge, long response) {
-        OverlayKeys keys = wanted.keys();
+        OverlayKeys keys = desired.keys();
         KernelTunnels.Report report =
                 kernelTunnels.map(tunnels -> tunnels.report(peer.host())).orElse(KernelTunnels.Report.NONE);
         PeerHandshake handshake = new PeerHandshake(
-                wanted.vni(),
+                desired.vni(),
                 keys.present(),
                 context.runId(),
                 challenge,
@@ -177,9 +177,9 @@ final class ActiveNetwork {
         if (length < 2 * MAC_BYTES + 2 || length > LARGEST_FRAME) {
             return;
         }
-        Inet4Address host = wanted.hostOfMac().get(mac(frame));
+        Inet4Address host = desired.hostOfMac().get(mac(frame));
         if (host == null) {
-            NeighbourReplies.reply(frame, length, mac -> wanted.hostOfMac().containsKey(mac))
+            NeighbourReplies.reply(frame, length, mac -> desired.hostOfMac().containsKey(mac))
                     .ifPresent(reply -> deliver(reply, reply.length));
             return;
         }
@@ -196,7 +196,7 @@ final class ActiveNetwork {
     }
 
     private void encrypt(Peer peer, byte[] frame, int length) {
-        OverlayKeys keys = wanted.keys();
+        OverlayKeys keys = desired.keys();
         byte[] packet = shared.buffers().packet;
         int encrypted = peer.encryptor(keys).encrypt(peer.nextHeader(keys), frame, length, packet);
         shared.datagrams()
@@ -204,10 +204,10 @@ final class ActiveNetwork {
     }
 
     private Optional<byte[]> handshakeKey(int generation) {
-        return wanted.keys()
+        return desired.keys()
                 .secret(generation)
                 .map(secret ->
-                        handshakeKeys.computeIfAbsent(generation, _ -> KeyDerivation.handshakes(secret, wanted.id())));
+                        handshakeKeys.computeIfAbsent(generation, _ -> KeyDerivation.handshakes(secret, desired.id())));
     }
 
     private static long mac(byte[] frame) {
@@ -227,7 +227,7 @@ final class ActiveNetwork {
     void receive(Frames.Header header, int length, Inet4Address sender) {
         for (Peer peer : peers.values()) {
             if (peer.isCurrentRun(header.sender())) {
-                peer.decryptor(header.generation(), wanted.keys()).ifPresent(decryptor -> {
+                peer.decryptor(header.generation(), desired.keys()).ifPresent(decryptor -> {
                     int decrypted = decryptor.decrypt(header, shared.buffers().packet, length, shared.buffers().frame);
                     if (decrypted > 0) {
                         deliver(shared.buffers().frame, decrypted);

@@ -127,17 +127,17 @@ public final class EncryptionLink implements Closeable {
     /// Starts a network.
     ///
     /// @param device the link closes it when the network is stopped, or started with another one
-    public void start(EncryptedNetwork wanted, TunnelDevice device) throws IOException {
-        active.add(wanted.id());
-        submit(() -> begin(wanted, device));
+    public void start(EncryptedNetwork desired, TunnelDevice device) throws IOException {
+        active.add(desired.id());
+        submit(() -> begin(desired, device));
     }
 
     /// Applies new orders to a network, if it is active.
-    public void update(EncryptedNetwork wanted) throws IOException {
+    public void update(EncryptedNetwork desired) throws IOException {
         submit(() -> {
-            ActiveNetwork active = networks.get(wanted.id());
+            ActiveNetwork active = networks.get(desired.id());
             if (active != null) {
-                guarded(active, () -> active.update(wanted));
+                guarded(active, () -> active.update(desired));
                 datagrams.flush();
             }
         });
@@ -191,23 +191,23 @@ public final class EncryptionLink implements Closeable {
         epoll.wake();
     }
 
-    private void begin(EncryptedNetwork wanted, TunnelDevice device) {
-        close(wanted.id());
-        active.add(wanted.id());
+    private void begin(EncryptedNetwork desired, TunnelDevice device) {
+        close(desired.id());
+        active.add(desired.id());
         try {
-            ActiveNetwork network = create(wanted, device);
-            networks.put(wanted.id(), network);
+            ActiveNetwork network = create(desired, device);
+            networks.put(desired.id(), network);
             epoll.add(device.tap().descriptor(), Epoll.READABLE);
-            guarded(network, () -> network.update(wanted));
+            guarded(network, () -> network.update(desired));
             datagrams.flush();
         } catch (IOException gone) {
-            fail(wanted.id(), gone);
+            fail(desired.id(), gone);
         }
     }
 
-    private ActiveNetwork create(EncryptedNetwork wanted, TunnelDevice device) throws IOException {
+    private ActiveNetwork create(EncryptedNetwork desired, TunnelDevice device) throws IOException {
         try {
-            return new ActiveNetwork(wanted, device, shared);
+            return new ActiveNetwork(desired, device, shared);
         } catch (IOException refused) {
             device.close();
             throw refused;
@@ -229,10 +229,10 @@ public final class EncryptionLink implements Closeable {
     }
 
     /// Stops a network after a failure. The next check of the overlay starts it again.
-    private void fail(String network, IOException why) {
+    private void fail(String network, IOException reason) {
         LOG.log(
                 Level.WARNING,
-                () -> "encrypted network failed, starting it again network=%s reason=%s".formatted(network, why));
+                () -> "encrypted network failed, starting it again network=%s reason=%s".formatted(network, reason));
         close(network);
     }
 

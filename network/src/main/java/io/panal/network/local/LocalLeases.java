@@ -91,8 +91,9 @@ final class LocalLeases {
                     .filter(subnet -> subnet.whole().isIpv6() == ipv6)
                     .toList();
             if (!subnets.isEmpty()) {
-                String wanted = ipv6 ? requested.ipv6() : requested.ipv4();
-                assigned.add(wanted.isEmpty() ? lowest(network, subnets, used) : chosen(subnets, wanted, used));
+                String requestedIp = ipv6 ? requested.ipv6() : requested.ipv4();
+                assigned.add(
+                        requestedIp.isEmpty() ? lowest(network, subnets, used) : chosen(subnets, requestedIp, used));
             }
         }
         for (String linkLocal : requested.linkLocal()) {

@@ -82,7 +82,7 @@ public final class LocalNetworks {
     private void renewDefault() throws IOException {
         Optional<LocalNetwork> existing =
                 networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
-        if (existing.isEmpty() || defaults.isAsWanted(existing.get())) {
+        if (existing.isEmpty() || defaults.isAsDesired(existing.get())) {
             return;
         }
         if (leases.owners(existing.get().id()).isEmpty()) {
@@ -202,13 +202,13 @@ public final class LocalNetworks {
     /// Creates a network.
     ///
     /// @throws InvalidNetworkException if the request is invalid, or conflicts with another network
-    public LocalNetwork create(NetworkRequest wanted) throws IOException {
+    public LocalNetwork create(NetworkRequest requested) throws IOException {
         lock.lock();
         try {
-            if (wanted.name().isBlank()) {
-                throw InvalidNetworkException.invalid("invalid name: " + wanted.name());
+            if (requested.name().isBlank()) {
+                throw InvalidNetworkException.invalid("invalid name: " + requested.name());
             }
-            NetworkRequest request = withDefaults(ConfigOnlyNetworks.completed(wanted, networks.values()));
+            NetworkRequest request = withDefaults(ConfigOnlyNetworks.completed(requested, networks.values()));
             Optional<String> refusal = request.kind().optionKeys().flatMap(keys -> keys.refusal(request.options()));
             if (refusal.isPresent()) {
                 throw InvalidNetworkException.invalid(refusal.get());
@@ -260,18 +260,18 @@ public final class LocalNetworks {
     ///
     /// @param names the names of the task for others on this host
     /// @throws InvalidNetworkException if this host lacks the configuration network
-    public TaskNetwork.Attachment join(String taskId, SwarmNetwork wanted, List<String> names) throws IOException {
+    public TaskNetwork.Attachment join(String taskId, SwarmNetwork requested, List<String> names) throws IOException {
         lock.lock();
         try {
-            LocalNetwork existing = networks.get(wanted.id());
+            LocalNetwork existing = networks.get(requested.id());
             var kind = new NetworkRequest.Kind(
-                    wanted.internal(), false, false, false, wanted.driver(), wanted.like(), true);
+                    requested.internal(), false, false, false, requested.driver(), requested.like(), true);
             LocalNetwork network = existing == null
                     ? createWithDriver(
                             ConfigOnlyNetworks.completed(
-                                    new NetworkRequest(wanted.name(), Map.of(), Map.of(), kind, List.of()),
+                                    new NetworkRequest(requested.name(), Map.of(), Map.of(), kind, List.of()),
                                     networks.values()),
-                            wanted.id())
+                            requested.id())
                     : existing;
             List<String> addresses = lease(taskId, List.of(new LeaseRequest(network, RequestedAddresses.ANY)))
                     .getOrDefault(network.id(), List.of())

@@ -67,16 +67,16 @@ final class NetworkConflicts {
     ///
     /// Networks of both drivers may name the same parent, but the kernel accepts only one kind of interface at a
     /// time.
-    static void checkParent(LocalNetwork other, ParentOptions wanted) throws InvalidNetworkException {
-        if (!other.driver().equals(wanted.childType().kind())
-                || !other.device().equals(wanted.parent().device())) {
+    static void checkParent(LocalNetwork other, ParentOptions requested) throws InvalidNetworkException {
+        if (!other.driver().equals(requested.childType().kind())
+                || !other.device().equals(requested.parent().device())) {
             return;
         }
-        if (wanted.childType().kind().equals(ChildType.IPVLAN)) {
+        if (requested.childType().kind().equals(ChildType.IPVLAN)) {
             throw InvalidNetworkException.invalid(
                     "network %s is already using parent interface %s".formatted(other.name(), other.device()));
         }
-        if (wanted.isExclusive()) {
+        if (requested.isExclusive()) {
             throw InvalidNetworkException.invalid(
                     "cannot use mode passthru, macvlan network %s is already using parent interface %s"
                             .formatted(other.id(), other.device()));

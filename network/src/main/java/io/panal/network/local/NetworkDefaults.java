@@ -47,7 +47,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<Str
     }
 
     /// Whether an existing default network has these settings.
-    boolean isAsWanted(LocalNetwork network) {
+    boolean isAsDesired(LocalNetwork network) {
         Map<String, String> merged = new TreeMap<>(network.options());
         merged.remove(BridgeOptions.NAME);
         return merged.equals(single.options())

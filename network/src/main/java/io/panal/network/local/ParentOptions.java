@@ -41,11 +41,11 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     private static int chosen(
             Map<String, Integer> known, Map<String, String> options, String driver, String what, String defaultName)
             throws InvalidNetworkException {
-        String wanted = options.getOrDefault(driver + "_" + what, "");
-        Integer number = known.get(wanted);
+        String requested = options.getOrDefault(driver + "_" + what, "");
+        Integer number = known.get(requested);
         if (number == null) {
             throw InvalidNetworkException.invalid("requested %s %s '%s' is not valid, %s is the %s driver default"
-                    .formatted(driver, what, wanted, defaultName, driver));
+                    .formatted(driver, what, requested, defaultName, driver));
         }
         return number;
     }

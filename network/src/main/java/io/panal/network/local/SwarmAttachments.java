@@ -56,7 +56,7 @@ public final class SwarmAttachments {
     private final Set<Id<Guest>> returned = new HashSet<>();
     /// Requests without an answer; each new session repeats them.
     private final Map<Id<Guest>, Upward.Hosts> requests = new LinkedHashMap<>();
-    private final Map<Id<Guest>, Downward.Hosted> answers = new HashMap<>();
+    private final Map<Id<Guest>, Downward.Hosted> responses = new HashMap<>();
     /// Containers that are being attached, once for each concurrent call.
     private final List<String> attaching = new ArrayList<>();
 
@@ -133,10 +133,10 @@ public final class SwarmAttachments {
         change(() -> hasSession = false);
     }
     /// The leader has answered a request.
-    public void answered(Downward.Hosted answer) {
+    public void answered(Downward.Hosted response) {
         change(() -> {
-            if (requests.remove(answer.guest()) != null) {
-                answers.put(answer.guest(), answer);
+            if (requests.remove(response.guest()) != null) {
+                responses.put(response.guest(), response);
             }
         });
     }
@@ -250,11 +250,11 @@ public final class SwarmAttachments {
         leader.get().send(request);
         try {
             var _ = await(() -> !requests.containsKey(id), deadline);
-            Downward.Hosted answer = answers.remove(id);
-            if (answer == null) {
+            Downward.Hosted response = responses.remove(id);
+            if (response == null) {
                 throw timeout(network);
             }
-            check(answer);
+            check(response);
             var _ = await(() -> find(id).isPresent(), deadline);
             return find(id).orElseThrow(() -> timeout(network));
         } finally {
@@ -284,16 +284,16 @@ public final class SwarmAttachments {
                         .formatted(network, TIMEOUT.toSeconds()));
     }
 
-    private static void check(Downward.Hosted answer) throws InvalidNetworkException {
-        InvalidNetworkException.Reason reason = switch (answer.status()) {
+    private static void check(Downward.Hosted response) throws InvalidNetworkException {
+        InvalidNetworkException.Reason reason = switch (response.status()) {
             case 200 -> InvalidNetworkException.Reason.CONFLICT;
             case 400 -> InvalidNetworkException.Reason.INVALID;
             case 403 -> InvalidNetworkException.Reason.FORBIDDEN;
             case 404 -> InvalidNetworkException.Reason.MISSING;
             default -> InvalidNetworkException.Reason.FAILED;
         };
-        if (answer.status() != 200) {
-            throw new InvalidNetworkException(reason, answer.why());
+        if (response.status() != 200) {
+            throw new InvalidNetworkException(reason, response.why());
         }
     }
 

@@ -21,7 +21,7 @@ public final class DnsMessage {
     private static final int OPERATION = 0x7800;
     private static final int AUTHORITATIVE = 0x0400;
     private static final int TRUNCATED = 0x0200;
-    private static final int RECURSION_WANTED = 0x0100;
+    private static final int RECURSION_DESIRED = 0x0100;
     private static final int RECURSION_OFFERED = 0x0080;
     private static final int SERVER_FAILURE = 2;
     private static final int NO_SUCH_NAME = 3;
@@ -102,30 +102,31 @@ public final class DnsMessage {
     }
 
     /// Checks that a server's response belongs to this query.
-    ByteBuffer checked(ByteBuffer answer) throws IOException {
-        boolean mine = answer.remaining() >= HEADER_BYTES
-                && answer.getShort(answer.position()) == ByteBuffer.wrap(bytes).getShort(0);
+    ByteBuffer checked(ByteBuffer response) throws IOException {
+        boolean mine = response.remaining() >= HEADER_BYTES
+                && response.getShort(response.position())
+                        == ByteBuffer.wrap(bytes).getShort(0);
         if (!mine) {
             throw new IOException("the response belongs to another query");
         }
-        return answer;
+        return response;
     }
 
     /// Whether the server says that the name does not exist, or has no answer.
-    static boolean isError(ByteBuffer answer) {
-        return (answer.getShort(answer.position() + 2) & CODE) != 0;
+    static boolean isError(ByteBuffer response) {
+        return (response.getShort(response.position() + 2) & CODE) != 0;
     }
 
     /// Whether the server has failed or refused, so that another one may answer.
-    static boolean isRefusal(ByteBuffer answer) {
-        int code = answer.getShort(answer.position() + 2) & CODE;
+    static boolean isRefusal(ByteBuffer response) {
+        int code = response.getShort(response.position() + 2) & CODE;
         return code == SERVER_FAILURE || code == REFUSED;
     }
 
     /// A response with the addresses of the requested family, possibly none.
     ///
     /// @param datagram whether the response must fit into a datagram; it is truncated and marked if it does not
-    public ByteBuffer answer(List<InetAddress> addresses, boolean datagram) {
+    public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
         List<InetAddress> fitting = addresses.stream()
                 .filter(address -> (type == TYPE_A || type == TYPE_AAAA) && address.getAddress().length == length)
@@ -141,7 +142,7 @@ public final class DnsMessage {
     }
 
     /// A response with the name of an address.
-    ByteBuffer answer(String target) {
+    ByteBuffer response(String target) {
         ByteBuffer encoded = ByteBuffer.allocate(target.length() + 2);
         for (String label : target.split("\\.", -1)) {
             byte[] text = label.getBytes(StandardCharsets.ISO_8859_1);
@@ -170,7 +171,7 @@ public final class DnsMessage {
     private ByteBuffer begin(int flags, int answers, int answerBytes) {
         ByteBuffer out = ByteBuffer.allocate(questionEnd + answerBytes);
         out.put(bytes, 0, questionEnd);
-        int asked = ByteBuffer.wrap(bytes).getShort(2) & (OPERATION | RECURSION_WANTED);
+        int asked = ByteBuffer.wrap(bytes).getShort(2) & (OPERATION | RECURSION_DESIRED);
         out.putShort(2, (short) (RESPONSE | RECURSION_OFFERED | asked | flags));
         return out.putShort(6, (short) answers).putInt(8, 0);
     }

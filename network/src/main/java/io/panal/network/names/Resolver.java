@@ -223,7 +223,7 @@ public final class Resolver implements Closeable {
                 // left; other tasks are served in between.
                 SocketAddress from = udp.receive(buffer.clear());
                 for (int i = 1; from != null; i++) {
-                    answerDatagram(client, buffer.flip(), from);
+                    respondToDatagram(client, buffer.flip(), from);
                     from = i < DATAGRAMS_IN_TURN ? udp.receive(buffer.clear()) : null;
                 }
             } else {
@@ -231,7 +231,7 @@ public final class Resolver implements Closeable {
                 if (stream != null && !client.sockets().streams().tryAcquire()) {
                     stream.close();
                 } else if (stream != null) {
-                    Thread.ofVirtual().name("resolver-stream").start(() -> answerStream(client, stream));
+                    Thread.ofVirtual().name("resolver-stream").start(() -> respondToStream(client, stream));
                 }
             }
         } catch (IOException gone) {
@@ -239,12 +239,12 @@ public final class Resolver implements Closeable {
         }
     }
 
-    private void answerDatagram(Client client, ByteBuffer message, SocketAddress from) throws IOException {
+    private void respondToDatagram(Client client, ByteBuffer message, SocketAddress from) throws IOException {
         Optional<DnsMessage> query = DnsMessage.query(message);
         if (query.isEmpty()) {
             return;
         }
-        Optional<ByteBuffer> known = answerFromNames(client, query.get(), true);
+        Optional<ByteBuffer> known = respondFromNames(client, query.get(), true);
         if (known.isPresent()) {
             client.sockets().udp().send(known.get(), from);
             return;
@@ -254,16 +254,16 @@ public final class Resolver implements Closeable {
             return;
         }
         Thread.ofVirtual().name("resolver-query").start(() -> {
-            ByteBuffer answer = forward(client, query.get(), true);
+            ByteBuffer response = forward(client, query.get(), true);
             try {
-                client.sockets().udp().send(answer, from);
+                client.sockets().udp().send(response, from);
             } catch (IOException gone) {
                 LOG.log(Level.DEBUG, () -> "resolver could not send an answer reason=" + gone);
             }
         });
     }
 
-    private void answerStream(Client client, SocketChannel stream) {
+    private void respondToStream(Client client, SocketChannel stream) {
         try (stream;
                 Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.drop(stream))) {
             stream.socket().setSoTimeout(STREAM_TIMEOUT_MILLIS);
@@ -277,11 +277,11 @@ public final class Resolver implements Closeable {
                     return;
                 }
                 share.resize(CLIENT_BYTES + 3L * bytes);
-                ByteBuffer answer = answerFromNames(client, query.get(), false)
+                ByteBuffer response = respondFromNames(client, query.get(), false)
                         .orElseGet(() -> forward(client, query.get(), false));
-                ByteBuffer out = ByteBuffer.allocate(2 + answer.remaining());
+                ByteBuffer out = ByteBuffer.allocate(2 + response.remaining());
                 stream.write(
-                        out.putShort((short) answer.remaining()).put(answer).flip());
+                        out.putShort((short) response.remaining()).put(response).flip());
                 length = stream.socket().getInputStream().readNBytes(2);
             }
         } catch (IOException gone) {
@@ -292,13 +292,13 @@ public final class Resolver implements Closeable {
     }
 
     /// Answers a query from the cluster's names; empty if they do not contain the name.
-    private Optional<ByteBuffer> answerFromNames(Client client, DnsMessage query, boolean datagram) {
+    private Optional<ByteBuffer> respondFromNames(Client client, DnsMessage query, boolean datagram) {
         if (!query.isQuery()) {
             return Optional.of(query.notImplemented());
         }
         NameTable table = names;
         if (query.type() == DnsMessage.TYPE_PTR) {
-            return table.nameOf(query.name(), client.networkIds()).map(query::answer);
+            return table.nameOf(query.name(), client.networkIds()).map(query::response);
         }
         return client.links().stream()
                 .filter(link -> link.name().equalsIgnoreCase(query.name()))
@@ -307,7 +307,7 @@ public final class Resolver implements Closeable {
                 .findFirst()
                 .or(() -> client.itself(query.name(), table))
                 .or(() -> table.addresses(query.name(), client.networkIds()))
-                .map(addresses -> query.answer(addresses, datagram));
+                .map(addresses -> query.response(addresses, datagram));
     }
 
     /// Answers from the cluster's names, and first waits until those of the client's networks are known.
@@ -324,13 +324,13 @@ public final class Resolver implements Closeable {
             lock.unlock();
         }
         return names.hasAll(client.networkIds())
-                ? answerFromNames(client, query, datagram)
+                ? respondFromNames(client, query, datagram)
                 : Optional.of(query.failure());
     }
 
     /// Answers a query for a name that was not among the cluster's names. They may have changed since, so they are
     /// searched again.
-    private ByteBuffer answerLate(Client client, DnsMessage query, boolean datagram) {
+    private ByteBuffer respondLate(Client client, DnsMessage query, boolean datagram) {
         boolean isComplete = names.hasAll(client.networkIds());
         if (isComplete
                 || !query.name().contains(".")
@@ -352,7 +352,7 @@ public final class Resolver implements Closeable {
         long bytes = (datagram ? DATAGRAM_CLIENT_BYTES : CLIENT_BYTES)
                 + 2L * query.asReceived().remaining();
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
-            return answerLate(client, query, datagram);
+            return respondLate(client, query, datagram);
         } finally {
             permits.release();
             // A displaced query is still answered, with a failure.

@@ -59,12 +59,12 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
         for (Server server : inOrder(servers)) {
             try {
                 InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(server.address()), PORT);
-                ByteBuffer answer = datagram ? askByDatagram(query, server, to) : askByStream(query, server, to);
+                ByteBuffer response = datagram ? askByDatagram(query, server, to) : askByStream(query, server, to);
                 avoidedUntil.remove(server);
-                if (!DnsMessage.isRefusal(answer)) {
-                    return Optional.of(answer);
+                if (!DnsMessage.isRefusal(response)) {
+                    return Optional.of(response);
                 }
-                refused = Optional.of(answer);
+                refused = Optional.of(response);
             } catch (IOException | IllegalArgumentException unusable) {
                 if (Thread.currentThread().isInterrupted()) {
                     return refused;
@@ -93,12 +93,12 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
             channel.connect(to);
             channel.write(query.asReceived());
             channel.socket().setSoTimeout(TIMEOUT_MILLIS);
-            DatagramPacket answer = new DatagramPacket(new byte[DATAGRAM_BYTES + 1], DATAGRAM_BYTES + 1);
-            channel.socket().receive(answer);
-            if (answer.getLength() > DATAGRAM_BYTES) {
-                answer.getData()[FLAGS_OFFSET] |= TRUNCATED;
+            DatagramPacket response = new DatagramPacket(new byte[DATAGRAM_BYTES + 1], DATAGRAM_BYTES + 1);
+            channel.socket().receive(response);
+            if (response.getLength() > DATAGRAM_BYTES) {
+                response.getData()[FLAGS_OFFSET] |= TRUNCATED;
             }
-            return query.checked(ByteBuffer.wrap(answer.getData(), 0, answer.getLength()));
+            return query.checked(ByteBuffer.wrap(response.getData(), 0, response.getLength()));
         }
     }
 

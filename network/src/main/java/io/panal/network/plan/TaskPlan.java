@@ -85,17 +85,17 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
 
     /// Whether a running task can change to another network without losing its other connections. Only standalone
     /// containers join and leave networks.
-    public boolean canChangeTo(TaskNetwork wanted) {
-        return task.isStandalone() && task.taskId().equals(wanted.taskId());
+    public boolean canChangeTo(TaskNetwork desired) {
+        return task.isStandalone() && task.taskId().equals(desired.taskId());
     }
 
     /// The plan for other networks. Unchanged endpoints keep their interfaces, and new ones get the first free
     /// names.
     public TaskPlan changedTo(
-            TaskNetwork wanted, Function<String, Optional<HostNetwork>> networks, Optional<Cidr> newGatewayAddress) {
+            TaskNetwork desired, Function<String, Optional<HostNetwork>> networks, Optional<Cidr> newGatewayAddress) {
         List<TaskEndpoint> next = new ArrayList<>();
         List<TaskNetwork.Attachment> added = new ArrayList<>();
-        for (TaskNetwork.Attachment attachment : wanted.attachments()) {
+        for (TaskNetwork.Attachment attachment : desired.attachments()) {
             Optional<HostNetwork> network = networks.apply(attachment.networkId());
             endpointOn(attachment.networkId())
                     .map(existing -> TaskEndpoint.of(attachment, existing.device(), network))
@@ -107,7 +107,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         for (TaskNetwork.Attachment attachment : added) {
             next.add(TaskEndpoint.of(attachment, device(attachment, devices), networks.apply(attachment.networkId())));
         }
-        return new TaskPlan(wanted, next, newGatewayAddress);
+        return new TaskPlan(desired, next, newGatewayAddress);
     }
 
     /// The plan without some of its endpoints.

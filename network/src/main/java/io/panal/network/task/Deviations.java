@@ -68,14 +68,14 @@ public final class Deviations implements Closeable {
     /// Records a difference.
     ///
     /// @return whether to repair it now
-    public boolean mends(String where, String what, String found, String wanted) {
+    public boolean mends(String where, String what, String found, String desired) {
         // Two comparisons may find the same difference, for example at the host's interface of
         // the ingress network.
         if (differences.stream()
                 .noneMatch(each -> each.where().equals(where)
                         && each.what().equals(what)
                         && each.found().equals(found))) {
-            differences.add(new Deviation(where, what, found, wanted));
+            differences.add(new Deviation(where, what, found, desired));
         }
         return mending;
     }
@@ -83,8 +83,8 @@ public final class Deviations implements Closeable {
     /// Records a difference if a condition is false.
     ///
     /// @return whether to repair it now
-    public boolean mendsUnless(boolean holds, String where, String what, String found, String wanted) {
-        return !holds && mends(where, what, found, wanted);
+    public boolean mendsUnless(boolean holds, String where, String what, String found, String desired) {
+        return !holds && mends(where, what, found, desired);
     }
 
     /// Joins names for one difference; of many, only the first few.

@@ -23,7 +23,7 @@ public final class KernelSettings {
 
     private final NetworkNamespace host;
     private final Path saved;
-    private final Map<String, String> wanted = new LinkedHashMap<>();
+    private final Map<String, String> desired = new LinkedHashMap<>();
 
     /// @param saved file for the original values
     public KernelSettings(NetworkNamespace host, Path saved) {
@@ -84,7 +84,7 @@ public final class KernelSettings {
     /// @param restored whether to store the original values for [#restore]
     public void match(List<Setting> settings, boolean restored, Deviations findings) throws IOException {
         for (Setting setting : settings) {
-            wanted.put(setting.name(), setting.value());
+            desired.put(setting.name(), setting.value());
             Optional<String> found = read(setting.name()).filter(value -> !value.equals(setting.value()));
             if (found.isPresent()
                     && findings.mends(
@@ -109,13 +109,13 @@ public final class KernelSettings {
 
     /// Stops checking settings. Their values remain.
     public void forget(List<Setting> settings) {
-        settings.forEach(setting -> wanted.remove(setting.name()));
+        settings.forEach(setting -> desired.remove(setting.name()));
     }
 
     /// Whether another program has changed one of the matched settings.
     public boolean hasChanged() throws IOException {
         return host.enter(() -> {
-            for (Map.Entry<String, String> setting : wanted.entrySet()) {
+            for (Map.Entry<String, String> setting : desired.entrySet()) {
                 if (!hasValue(setting.getKey(), setting.getValue())) {
                     return true;
                 }
@@ -140,7 +140,7 @@ public final class KernelSettings {
 
     /// Restores the original values of all settings whose names begin with a prefix.
     public void restore(String prefix) throws IOException {
-        wanted.keySet().removeIf(name -> name.startsWith(prefix));
+        desired.keySet().removeIf(name -> name.startsWith(prefix));
         if (!Files.exists(saved)) {
             return;
         }

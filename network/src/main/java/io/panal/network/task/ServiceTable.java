@@ -87,14 +87,14 @@ public final class ServiceTable {
 
     /// Makes the table match in one transaction.
     ///
-    /// @param wanted versions for the networks of the task; an address without tasks rejects connections
+    /// @param desired versions for the networks of the task; an address without tasks rejects connections
     /// @param differences shared by all tasks of this node
     /// @return the addresses that lead to a task now and did not before
-    public Set<InetAddress> match(List<ServiceBackends> wanted, BackendChains.Differences differences)
+    public Set<InetAddress> match(List<ServiceBackends> desired, BackendChains.Differences differences)
             throws IOException {
         if (!isWritten
                 && !mayExist
-                && wanted.stream().allMatch(backends -> backends.tasks().isEmpty())) {
+                && desired.stream().allMatch(backends -> backends.tasks().isEmpty())) {
             return Set.of();
         }
         boolean isFirst = !isWritten && !mayExist;
@@ -104,17 +104,17 @@ public final class ServiceTable {
             addRules(change.recreateTable());
             chains.clear();
         }
-        for (InetAddress address : ServiceBackends.changed(written, wanted)) {
+        for (InetAddress address : ServiceBackends.changed(written, desired)) {
             Optional<List<InetAddress>> old = ServiceBackends.tasks(written, address);
-            Optional<List<InetAddress>> now = ServiceBackends.tasks(wanted, address);
+            Optional<List<InetAddress>> now = ServiceBackends.tasks(desired, address);
             if (isSame(old, now, differences)) {
                 continue;
             }
-            List<InetAddress> former = slots.getOrDefault(address, List.of());
-            List<InetAddress> before = old.isEmpty() ? List.of() : former;
+            List<InetAddress> previous = slots.getOrDefault(address, List.of());
+            List<InetAddress> before = old.isEmpty() ? List.of() : previous;
             BackendChains.Order after = now.isEmpty()
                     ? new BackendChains.Order(List.of(), Set.of())
-                    : BackendChains.next(former, differences.between(old.orElse(former), now.get()), seed);
+                    : BackendChains.next(previous, differences.between(old.orElse(previous), now.get()), seed);
             updateEmpty(
                     change,
                     address,
@@ -144,7 +144,7 @@ public final class ServiceTable {
             // After a failure, the next match writes the whole table.
             isWritten = isCommitted;
             mayExist = true;
-            written = isCommitted ? wanted : List.of();
+            written = isCommitted ? desired : List.of();
         }
         // A new task has no earlier connections.
         return isFirst ? Set.of() : opened;
@@ -211,14 +211,14 @@ public final class ServiceTable {
     /// Maps an address to the chain for its number of tasks.
     private void updateService(Nftables change, InetAddress address, int before, int after) {
         Kind kind = Kind.of(address);
-        Optional<String> former = chain(address, before);
+        Optional<String> previous = chain(address, before);
         Optional<String> next = chain(address, after);
-        if (former.equals(next)) {
+        if (previous.equals(next)) {
             return;
         }
-        if (former.isPresent()) {
+        if (previous.isPresent()) {
             change.remove("service" + kind.digit(), List.of(address.getAddress()));
-            chains.merge(former.get(), -1, Integer::sum);
+            chains.merge(previous.get(), -1, Integer::sum);
         }
         if (next.isPresent()) {
             String chain = next.get();

@@ -41,7 +41,7 @@ public final class SetTable {
     }
 
     /// @param where the table's owner, for findings
-    public void match(Set<Member> wanted, String where, Deviations findings) throws IOException {
+    public void match(Set<Member> desired, String where, Deviations findings) throws IOException {
         if (written.isPresent() && findings.isDeep() && (hasChanged() || findings.isThorough())) {
             Set<Member> last = written.get();
             Optional<String> difference =
@@ -54,26 +54,26 @@ public final class SetTable {
                 watch.reset();
             }
         }
-        if (findings.isMending() && !written.equals(Optional.of(wanted))) {
+        if (findings.isMending() && !written.equals(Optional.of(desired))) {
             Optional<Set<Member>> before = written;
             written = Optional.empty();
             try {
-                write(netfilter, before, wanted);
+                write(netfilter, before, desired);
             } catch (IOException _) {
                 // Another program may have removed the table or an element.
-                write(netfilter, Optional.empty(), wanted);
+                write(netfilter, Optional.empty(), desired);
             }
-            written = Optional.of(wanted);
+            written = Optional.of(desired);
         }
     }
 
-    private void write(Netlink into, Optional<Set<Member>> before, Set<Member> wanted) throws IOException {
+    private void write(Netlink into, Optional<Set<Member>> before, Set<Member> desired) throws IOException {
         Nftables change = new Nftables(table.family(), table.name());
         if (before.isEmpty()) {
             rules.accept(change.recreateTable());
         }
-        keys(before.orElse(Set.of()), wanted).forEach(change::remove);
-        keys(wanted, before.orElse(Set.of()))
+        keys(before.orElse(Set.of()), desired).forEach(change::remove);
+        keys(desired, before.orElse(Set.of()))
                 .forEach((set, keys) ->
                         change.add(set, keys.stream().map(Nftables.Element::of).toList()));
         change.commit(into);

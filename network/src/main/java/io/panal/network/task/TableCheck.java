@@ -42,10 +42,10 @@ public final class TableCheck implements Closeable {
         }
         Netlink other = emptyNamespace();
         writer.write(other);
-        TableContent wanted = TableContent.read(other, table.family(), table.name())
+        TableContent expected = TableContent.read(other, table.family(), table.name())
                 .orElseThrow(() -> new IOException("the kernel did not store table " + table.name()));
         new Nftables(table.family(), table.name()).removeTable().commit(other);
-        String differences = Deviations.summary(real.get().differencesFrom(wanted));
+        String differences = Deviations.summary(real.get().differencesFrom(expected));
         return differences.isEmpty() ? Optional.empty() : Optional.of(differences);
     }
 

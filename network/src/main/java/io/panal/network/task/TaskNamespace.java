@@ -411,11 +411,11 @@ public final class TaskNamespace implements Closeable {
     /// Makes the routes of [ReplyRouting#ROUTES] match: one for each node, in a table whose number is the
     /// node's mark.
     ///
-    /// @param wanted ingress addresses of all nodes. Addresses of other endpoints are harmless
-    public void matchEntries(Set<InetAddress> wanted) throws IOException {
+    /// @param desired ingress addresses of all nodes. Addresses of other endpoints are harmless
+    public void matchEntries(Set<InetAddress> desired) throws IOException {
         Set<InetAddress> removed = new HashSet<>(entries);
-        removed.removeAll(wanted);
-        Set<InetAddress> added = new HashSet<>(wanted);
+        removed.removeAll(desired);
+        Set<InetAddress> added = new HashSet<>(desired);
         added.removeAll(entries);
         if (removed.isEmpty() && added.isEmpty()) {
             return;

@@ -64,12 +64,12 @@ class BridgeRepairTest {
     private NetworkNamespace attach(String id, int last, List<TaskNetwork.HostPort> ports) throws IOException {
         var attachment = new TaskNetwork.Attachment(
                 APP.id(), "10.20.0." + last + "/24", List.of(), List.of("fd00:20::" + last + "/64"));
-        var wanted = new TaskNetwork("run-" + id, id, List.of(attachment), ports, false, TaskNetwork.Names.NONE);
-        return new NetworkNamespace(dataplane.attach(wanted).namespace());
+        var desired = new TaskNetwork("run-" + id, id, List.of(attachment), ports, false, TaskNetwork.Names.NONE);
+        return new NetworkNamespace(dataplane.attach(desired).namespace());
     }
 
     /// The answers to all kinds of requests to the container.
-    private Set<String> answers() {
+    private Set<String> responses() {
         Set<String> heard = new TreeSet<>();
         try {
             heard.add("name " + hosts.fetch(client, "10.20.0.2", 80));
@@ -102,10 +102,10 @@ class BridgeRepairTest {
             sysctl -qw net.ipv4.conf.br-app.forwarding=0      | br-app.forwarding
             """)
     void repairsABridgeNetworkThatAnotherProgramChanged(String command, String reported) {
-        assertThat(answers()).isEqualTo(ALL);
+        assertThat(responses()).isEqualTo(ALL);
         reports.clear();
         Hosts.in(1, command.split(" "));
-        reports.awaitRepair(reported, ALL, this::answers);
+        reports.awaitRepair(reported, ALL, this::responses);
     }
 
     @Test
@@ -119,18 +119,18 @@ class BridgeRepairTest {
 
         dataplane.examine(true);
 
-        assertThat(answers()).isEqualTo(ALL);
+        assertThat(responses()).isEqualTo(ALL);
         assertThat(dataplane.problems()).isEmpty();
     }
 
     @Test
     void connectionsContinueAfterTheBridgeIsCreatedAgain() throws IOException {
         SocketChannel held = hosts.connect(client, "10.20.0.2", 80);
-        String answer = Hosts.ask(held);
+        String response = Hosts.ask(held);
         reports.clear();
         Hosts.in(1, "ip", "link", "del", "br-app");
-        reports.awaitRepair("interface br-app", ALL, this::answers);
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        reports.awaitRepair("interface br-app", ALL, this::responses);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
     }
 
     @Test
@@ -154,7 +154,7 @@ class BridgeRepairTest {
         assertThat(dataplane.examine(false)).isEqualTo(reported);
         assertThat(dataplane.examine(true)).containsAll(reported);
         assertThat(dataplane.examine(false)).isEmpty();
-        assertThat(answers()).isEqualTo(ALL);
+        assertThat(responses()).isEqualTo(ALL);
         dataplane.close();
         dataplane = hosts.dataplane(1, RepairReports.often());
         dataplane.hostNetworks().matchBridges(List.of(APP));
@@ -169,7 +169,7 @@ class BridgeRepairTest {
         reports.clear();
         Hosts.in(1, "ip", "link", "add", "br-side", "type", "bridge");
         Hosts.in(1, "ip", "link", "set", "br-app", "down");
-        reports.awaitRepair("interface br-app", ALL, this::answers);
+        reports.awaitRepair("interface br-app", ALL, this::responses);
         assertThat(Hosts.in(1, "ip", "-o", "addr", "show", "br-side")).doesNotContain("10.21.0.1");
         Hosts.in(1, "ip", "link", "del", "br-side");
     }

@@ -404,14 +404,14 @@ class BridgeTest {
     void aNewDaemonAdoptsBridgesAndConnections() throws IOException {
         serve("web", 8001, in(APP, 2), in(SIDE, 2));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8001);
-        String answer = Hosts.ask(held);
+        String response = Hosts.ask(held);
         String links = links();
         dataplane.close();
 
         Dataplane next = hosts.dataplane(1);
         assertThat(next.hostNetworks().matchBridges(ALL)).isEmpty();
 
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         assertThat(links()).isEqualTo(links);
         assertThat(next.tasks())
                 .singleElement()

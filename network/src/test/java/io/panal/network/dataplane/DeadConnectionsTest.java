@@ -58,11 +58,11 @@ class DeadConnectionsTest {
         SocketChannel before = connectThrough(GONE);
         before.setOption(StandardSocketOptions.SO_LINGER, 0);
         before.close();
-        List<Conntrack.Connection> former = repliedBy(GONE);
-        assertThat(former).hasSize(1);
+        List<Conntrack.Connection> previous = repliedBy(GONE);
+        assertThat(previous).hasSize(1);
 
         SocketChannel held = connectThrough(NEXT);
-        Conntrack.delete(netlink, former);
+        Conntrack.delete(netlink, previous);
 
         assertThat(repliedBy(NEXT)).hasSize(1);
         assertThat(Hosts.ask(held)).isEqualTo("server " + Hosts.CLIENT);

@@ -178,9 +178,9 @@ class EncryptedOverlayTest {
             channel.socket().setSoTimeout((int) WITHIN.toMillis());
             for (int i = 0; i < count; i++) {
                 channel.write(ByteBuffer.wrap(content));
-                DatagramPacket answer = new DatagramPacket(new byte[200], 200);
-                channel.socket().receive(answer);
-                assertThat(new String(answer.getData(), 0, answer.getLength(), StandardCharsets.UTF_8))
+                DatagramPacket response = new DatagramPacket(new byte[200], 200);
+                channel.socket().receive(response);
+                assertThat(new String(response.getData(), 0, response.getLength(), StandardCharsets.UTF_8))
                         .isEqualTo("server 10.0.9.11");
             }
         }
@@ -189,26 +189,26 @@ class EncryptedOverlayTest {
     /// Waits for the server, because a task does not repeat a failed neighbour discovery at once.
     private void awaitServer() throws IOException {
         Instant deadline = Instant.now().plus(WITHIN);
-        String answer = "";
-        while (!answer.startsWith("server")) {
+        String response = "";
+        while (!response.startsWith("server")) {
             assertThat(Instant.now()).as("the server can be reached").isBefore(deadline);
             try {
-                answer = hosts.fetch(client(), "10.0.9.12", 80);
+                response = hosts.fetch(client(), "10.0.9.12", 80);
             } catch (IOException _) {
-                answer = "";
+                response = "";
             }
         }
     }
 
-    private void awaitAnswer(SocketChannel connection) throws IOException {
+    private void awaitResponse(SocketChannel connection) throws IOException {
         Instant deadline = Instant.now().plus(WITHIN);
-        String answer = "";
-        while (!answer.startsWith("server")) {
+        String response = "";
+        while (!response.startsWith("server")) {
             assertThat(Instant.now()).as("an answer on the connection").isBefore(deadline);
             try {
-                answer = Hosts.ask(connection);
+                response = Hosts.ask(connection);
             } catch (SocketTimeoutException _) {
-                answer = "";
+                response = "";
             }
         }
     }
@@ -328,9 +328,9 @@ class EncryptedOverlayTest {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
         for (int present = 2; present < 12; present++) {
             assertThat(first.apply(state(1, keys(present)))).isEmpty();
-            awaitAnswer(connection);
+            awaitResponse(connection);
             assertThat(second.apply(state(2, keys(present)))).isEmpty();
-            awaitAnswer(connection);
+            awaitResponse(connection);
         }
         assertThat(hosts.fetch(client(), "10.0.9.12", 80)).isEqualTo("server 10.0.9.11");
     }
@@ -338,7 +338,7 @@ class EncryptedOverlayTest {
     @Test
     void aConnectionSurvivesPacketLossAndRestartsOfBothDaemons() throws IOException {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
-        awaitAnswer(connection);
+        awaitResponse(connection);
         for (int host = 1; host <= 2; host++) {
             Hosts.in(
                     host,
@@ -348,24 +348,24 @@ class EncryptedOverlayTest {
         }
         IntStream.range(0, 40).forEach(_ -> {
             try {
-                awaitAnswer(connection);
+                awaitResponse(connection);
             } catch (IOException broken) {
                 throw new UncheckedIOException(broken);
             }
         });
         first.close();
         first = start(1, keys(1));
-        awaitAnswer(connection);
+        awaitResponse(connection);
         second.close();
         second = start(2, keys(1));
-        awaitAnswer(connection);
+        awaitResponse(connection);
     }
 
     /// Without the other's handshake, a host would continue to encrypt for the other's previous run.
     @Test
     void aHostLearnsOfTheOthersRestartEvenIfTheFirstHandshakeIsLost() throws IOException {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
-        awaitAnswer(connection);
+        awaitResponse(connection);
         // Drops handshakes that contain a response, but no challenge.
         Hosts.in(
                 1,
@@ -380,7 +380,7 @@ class EncryptedOverlayTest {
         }
         Hosts.in(1, "nft", "delete", "table", "inet", "loss");
 
-        awaitAnswer(connection);
+        awaitResponse(connection);
     }
 
     @Test
@@ -427,7 +427,7 @@ class EncryptedOverlayTest {
         }
         first = start(1, keys(2));
         second = start(2, keys(2));
-        awaitAnswer(connection);
+        awaitResponse(connection);
         awaitKernels();
         if (mode == Mode.KERNELS) {
             assertThat(Hosts.in(1, "ip", "xfrm", "state").split("proto esp"))
@@ -447,7 +447,7 @@ class EncryptedOverlayTest {
         second = start(2, keys(1));
 
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
-        awaitAnswer(connection);
+        awaitResponse(connection);
         ask(20, 100);
         assertThat(isDirect(1)).isFalse();
     }

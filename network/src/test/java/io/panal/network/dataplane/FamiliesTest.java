@@ -119,11 +119,11 @@ class FamiliesTest {
     @Test
     void virtualAddressesOfBothFamiliesReachAllTasks() throws IOException {
         for (String vip : List.of(VIP, VIP6)) {
-            Map<String, Integer> answers = new TreeMap<>();
+            Map<String, Integer> responses = new TreeMap<>();
             for (int i = 0; i < 6; i++) {
-                answers.merge(hosts.fetch(client, vip, 80).substring(0, 4), 1, Integer::sum);
+                responses.merge(hosts.fetch(client, vip, 80).substring(0, 4), 1, Integer::sum);
             }
-            assertThat(answers).as(vip).isEqualTo(Map.of("web1", 3, "web2", 3));
+            assertThat(responses).as(vip).isEqualTo(Map.of("web1", 3, "web2", 3));
         }
     }
 

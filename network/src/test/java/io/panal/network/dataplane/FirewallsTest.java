@@ -71,7 +71,7 @@ class FirewallsTest {
     }
 
     /// For ports that are expected to be closed; a slow host makes it wrong only in their favour.
-    private static boolean answersAtOnce(NetworkNamespace from, String address, int port) throws IOException {
+    private static boolean respondsAtOnce(NetworkNamespace from, String address, int port) throws IOException {
         try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
             socket.connect(new InetSocketAddress(address, port), 100);
             return true;
@@ -93,7 +93,7 @@ class FirewallsTest {
         Hosts.in(1, "sh", "-c", firewall);
         assertThat(first.examine(true)).isEmpty();
         assertThat(first.problems()).isNotEmpty().allMatch(problem -> problem.contains("panal doctor --fix"));
-        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
 
         assertThat(fix()).isNotEmpty();
 
@@ -131,7 +131,7 @@ class FirewallsTest {
         fix();
         for (int port : List.of(2378, 8080)) {
             assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), port)).isNotEmpty();
-            assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), port)).isFalse();
+            assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), port)).isFalse();
         }
         assertThat(first.problems()).isEmpty();
     }
@@ -145,7 +145,7 @@ class FirewallsTest {
         startService();
         Hosts.in(1, "sh", "-c", firewall);
         fix();
-        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
         assertThat(first.problems()).singleElement().asString().contains("chain " + chain + " of", "does not override");
 
         Hosts.in(1, "sh", "-c", cure);
@@ -172,7 +172,7 @@ class FirewallsTest {
         for (String before : List.of("list tables", "flush ruleset")) {
             Hosts.in(1, "nft", before);
             fix();
-            assertThat(answersAtOnce(Hosts.client(), "10.7.0.2", 80)).isFalse();
+            assertThat(respondsAtOnce(Hosts.client(), "10.7.0.2", 80)).isFalse();
             assertThat(hosts.fetch(machine, "10.7.0.2", 80)).startsWith("lan");
             assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
             assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8080)).startsWith("web ");
@@ -198,7 +198,7 @@ class FirewallsTest {
                         + " iptables -A FORWARD -o docker0 -p tcp --dport 80 -j ACCEPT");
         fix();
         assertThat(hosts.fetch(box, "172.17.0.2", 80)).startsWith("docker");
-        assertThat(answersAtOnce(box, "172.17.0.2", 81)).isFalse();
+        assertThat(respondsAtOnce(box, "172.17.0.2", 81)).isFalse();
         assertThat(Hosts.host(1).enter(HostAddresses::local))
                 .containsExactlyInAnyOrder("127.0.0.1", "::1", Hosts.address(1), "2001:db8::100");
     }
@@ -230,7 +230,7 @@ class FirewallsTest {
         assertThat(hosts.fetch(box, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8081)).startsWith("box ");
         assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8081)).startsWith("box ");
-        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 22)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 22)).isFalse();
     }
 
     @Test
@@ -248,16 +248,16 @@ class FirewallsTest {
         first.apply(state(1, Hosts.address(2), Hosts.address6(2), "no address"));
         assertThat(hosts.fetch(Hosts.host(2), local, 2377)).startsWith("daemon");
         assertThat(hosts.fetch(Hosts.host(2), Hosts.address6(1), 7946)).startsWith("daemon");
-        assertThat(answersAtOnce(Hosts.client(), local, 2377)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), local, 2377)).isFalse();
 
         first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
         assertThat(hosts.fetch(Hosts.client(), local, 2377)).startsWith("daemon");
         assertThat(hosts.fetch(Hosts.client(), local, 2378)).startsWith("daemon");
-        assertThat(answersAtOnce(Hosts.client(), local, 7946)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), local, 7946)).isFalse();
 
         first.listeners().listens(Purpose.INVITATION, Optional.empty());
-        assertThat(answersAtOnce(Hosts.client(), local, 2377)).isFalse();
-        assertThat(answersAtOnce(Hosts.client(), local, 2378)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), local, 2377)).isFalse();
+        assertThat(respondsAtOnce(Hosts.client(), local, 2378)).isFalse();
     }
 
     @ParameterizedTest
@@ -332,7 +332,7 @@ class FirewallsTest {
         fix();
         Hosts.in(1, "nft", "flush ruleset; " + DROPPING);
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!answersAtOnce(Hosts.client(), Hosts.address(1), 8080)) {
+        while (!respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)) {
             assertThat(System.nanoTime()).as("the port answers again").isLessThan(end);
             Thread.onSpinWait();
         }

@@ -298,8 +298,8 @@ class HostPortTest {
         try (ExecutorService scope =
                 Executors.newFixedThreadPool(8, Thread.ofVirtual().factory())) {
             for (int i = 0; i < 50; i++) {
-                TaskNetwork wanted = task("task" + i);
-                scope.submit(() -> dataplane.attach(wanted));
+                TaskNetwork desired = task("task" + i);
+                scope.submit(() -> dataplane.attach(desired));
             }
         }
         assertThat(hosts.runDirectory(1).resolve("netns").toFile().list()).hasSize(50);

@@ -182,7 +182,7 @@ final class Hosts implements AutoCloseable {
             while (tcp.isOpen()) {
                 try {
                     SocketChannel client = tcp.accept();
-                    Thread.ofVirtual().start(() -> answer(client, name));
+                    Thread.ofVirtual().start(() -> respond(client, name));
                 } catch (IOException closed) {
                     return;
                 }
@@ -193,7 +193,7 @@ final class Hosts implements AutoCloseable {
             while (udp.isOpen()) {
                 try {
                     InetSocketAddress from = (InetSocketAddress) udp.receive(buffer.clear());
-                    udp.send(ByteBuffer.wrap(answer(name, from)), from);
+                    udp.send(ByteBuffer.wrap(respond(name, from)), from);
                 } catch (IOException closed) {
                     return;
                 }
@@ -201,20 +201,20 @@ final class Hosts implements AutoCloseable {
         });
     }
 
-    private static void answer(SocketChannel client, String name) {
+    private static void respond(SocketChannel client, String name) {
         ByteBuffer buffer = ByteBuffer.allocate(65536);
         try (client) {
             boolean ends = false;
             while (!ends && client.read(buffer.clear()) >= 0) {
                 ends = buffer.flip().equals(ByteBuffer.wrap(LAST_REQUEST));
-                client.write(ByteBuffer.wrap(answer(name, (InetSocketAddress) client.getRemoteAddress())));
+                client.write(ByteBuffer.wrap(respond(name, (InetSocketAddress) client.getRemoteAddress())));
             }
         } catch (IOException gone) {
             return;
         }
     }
 
-    private static byte[] answer(String name, InetSocketAddress from) {
+    private static byte[] respond(String name, InetSocketAddress from) {
         return (name + " " + from.getAddress().getHostAddress()).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -333,11 +333,11 @@ final class Hosts implements AutoCloseable {
 
     /// Counts the answers of each server at port 8080.
     Map<String, Integer> tally(NetworkNamespace from, String address, int times) throws IOException {
-        Map<String, Integer> answers = new TreeMap<>();
+        Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < times; i++) {
-            answers.merge(fetch(from, address, 8080), 1, Integer::sum);
+            responses.merge(fetch(from, address, 8080), 1, Integer::sum);
         }
-        return answers;
+        return responses;
     }
 
     /// Sends one datagram and returns the answer.

@@ -14,7 +14,7 @@ class NetworkStateTest {
     @Test
     void usesTheIngressNetworkInWhichThisNodeHasAnAddress() {
         OverlayNetwork next = Hosts.state(1, 2, List.of(), List.of()).overlays().getFirst();
-        OverlayNetwork former = new OverlayNetwork(
+        OverlayNetwork previous = new OverlayNetwork(
                 "formernetwork",
                 "ingress",
                 4099,
@@ -27,11 +27,11 @@ class NetworkStateTest {
                 List.of(),
                 List.of(),
                 List.of());
-        List<OverlayNetwork> both = new ArrayList<>(List.of(former, next));
+        List<OverlayNetwork> both = new ArrayList<>(List.of(previous, next));
         assertThat(new NetworkState(Hosts.address(1), 4789, both).ingress()).contains(next);
         assertThat(new NetworkState(Hosts.address(1), 4789, both.reversed()).ingress())
                 .contains(next);
-        assertThat(new NetworkState(Hosts.address(1), 4789, List.of(former)).ingress())
-                .contains(former);
+        assertThat(new NetworkState(Hosts.address(1), 4789, List.of(previous)).ingress())
+                .contains(previous);
     }
 }

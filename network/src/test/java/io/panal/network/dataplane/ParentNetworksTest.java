@@ -51,8 +51,8 @@ class ParentNetworksTest {
         return new TaskNetwork("run-" + id, id, List.of(attachment), List.of(), false, TaskNetwork.Names.NONE);
     }
 
-    private NetworkNamespace attach(Dataplane plane, TaskNetwork wanted) throws IOException {
-        return new NetworkNamespace(plane.attach(wanted).namespace());
+    private NetworkNamespace attach(Dataplane plane, TaskNetwork desired) throws IOException {
+        return new NetworkNamespace(plane.attach(desired).namespace());
     }
 
     @Test

@@ -135,7 +135,7 @@ class PeriodicCheckTest {
     }
 
     /// The answers of both tasks to all kinds of requests.
-    private Set<String> answers() {
+    private Set<String> responses() {
         Set<String> heard = new TreeSet<>();
         try {
             // Two requests in a row reach both tasks.
@@ -161,8 +161,8 @@ class PeriodicCheckTest {
     /// Waits for all answers, because the kernel may keep conntrack entries of the previous change for a while.
     private void awaitAll() {
         Instant deadline = Instant.now().plus(WITHIN);
-        for (Set<String> answers = answers(); !answers.equals(ALL); answers = answers()) {
-            assertThat(Instant.now()).as("answers %s", answers).isBefore(deadline);
+        for (Set<String> responses = responses(); !responses.equals(ALL); responses = responses()) {
+            assertThat(Instant.now()).as("answers %s", responses).isBefore(deadline);
         }
     }
 
@@ -212,7 +212,7 @@ class PeriodicCheckTest {
         awaitAll();
         reports.clear();
         in(where, command);
-        reports.awaitRepair(reported, ALL, this::answers);
+        reports.awaitRepair(reported, ALL, this::responses);
     }
 
     @Test
@@ -239,7 +239,7 @@ class PeriodicCheckTest {
         reports.clear();
         in("node", "ip link del panal_ingress");
         first.apply(state(1));
-        reports.awaitRepair("interface panal_ingress", ALL, this::answers);
+        reports.awaitRepair("interface panal_ingress", ALL, this::responses);
         first.close();
         first = start(1);
     }
@@ -264,7 +264,7 @@ class PeriodicCheckTest {
         assertThat(first.examine(false)).isEqualTo(reported);
         assertThat(first.examine(true)).containsAll(reported);
         assertThat(first.examine(false)).isEmpty();
-        assertThat(answers()).isEqualTo(ALL);
+        assertThat(responses()).isEqualTo(ALL);
         first.close();
         first = start(1);
     }
@@ -274,12 +274,12 @@ class PeriodicCheckTest {
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
         in("node", "ip link set eth0 mtu 1400");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" wanted=\"mtu 1350\"", ALL, this::answers);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" wanted=\"mtu 1350\"", ALL, this::responses);
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "-o", "link", "show", "eth0"))
                 .contains("mtu 1350");
         reports.clear();
         in("node", "ip link set eth0 mtu 1500");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" wanted=\"mtu 1450\"", ALL, this::answers);
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" wanted=\"mtu 1450\"", ALL, this::responses);
     }
 
     /// Firewalls between the nodes then track only few connections.
@@ -291,14 +291,14 @@ class PeriodicCheckTest {
     @Test
     void changesNothingThatIsAsWanted() throws IOException {
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8080);
-        String answer = Hosts.ask(held);
+        String response = Hosts.ask(held);
         reports.clear();
         String before = Hosts.in(1, "nft", "-a", "list", "ruleset");
         assertThat(first.examine(false)).isEmpty();
         assertThat(first.examine(true)).isEmpty();
         assertThat(first.apply(state(1))).isEmpty();
         assertThat(Hosts.in(1, "nft", "-a", "list", "ruleset")).isEqualTo(before);
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         assertThat(reports.isEmpty()).isTrue();
     }
 }

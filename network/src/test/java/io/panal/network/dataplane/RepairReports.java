@@ -43,12 +43,12 @@ final class RepairReports extends Handler {
     }
 
     /// Waits until a repair was reported and all answers are as expected.
-    void awaitRepair(String reported, Set<String> expected, Supplier<Set<String>> answers) {
+    void awaitRepair(String reported, Set<String> expected, Supplier<Set<String>> responses) {
         Instant deadline = Instant.now().plus(WITHIN);
-        Set<String> now = answers.get();
+        Set<String> now = responses.get();
         while (!isReported(reported) || !now.equals(expected)) {
             assertThat(Instant.now()).as("reported %s, answers %s", lines, now).isBefore(deadline);
-            now = answers.get();
+            now = responses.get();
         }
     }
 

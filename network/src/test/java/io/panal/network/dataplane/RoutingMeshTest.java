@@ -130,7 +130,7 @@ class RoutingMeshTest {
         try (DatagramChannel sensor = Hosts.client().enter(DatagramChannel::open)) {
             sensor.configureBlocking(false);
             InetSocketAddress port = new InetSocketAddress(Hosts.address(3), 8080);
-            ByteBuffer answer = ByteBuffer.allocate(100);
+            ByteBuffer response = ByteBuffer.allocate(100);
             sensor.send(ByteBuffer.wrap(new byte[] {'?'}), port);
             until(() -> Hosts.host(3)
                     .enter(() -> Files.readString(Path.of("/proc/thread-self/net/nf_conntrack")))
@@ -138,9 +138,10 @@ class RoutingMeshTest {
             of(3).apply(state(3));
             until(() -> {
                 sensor.send(ByteBuffer.wrap(new byte[] {'?'}), port);
-                return sensor.receive(answer) != null;
+                return sensor.receive(response) != null;
             });
-            assertThat(StandardCharsets.UTF_8.decode(answer.flip()).toString()).endsWith(" " + Hosts.CLIENT);
+            assertThat(StandardCharsets.UTF_8.decode(response.flip()).toString())
+                    .endsWith(" " + Hosts.CLIENT);
         }
     }
 
@@ -366,15 +367,15 @@ class RoutingMeshTest {
     @Test
     void aNewDaemonAdoptsTasksWithoutInterruptingConnections() throws IOException {
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8080);
-        String answer = Hosts.ask(held);
+        String response = Hosts.ask(held);
         of(1).close();
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         Dataplane next = hosts.dataplane(1);
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         assertThat(next.apply(state(1))).isEmpty();
         next.sweep(Set.of("task1"));
         next.attach(Hosts.task("task1", 1));
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         assertThat(hosts.tally(Hosts.client(), Hosts.address(1), 4).values()).containsExactly(2, 2);
         next.sweep(Set.of());
         assertThat(hosts.runDirectory(1).resolve("netns")).isEmptyDirectory();

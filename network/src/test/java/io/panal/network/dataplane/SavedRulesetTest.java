@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// tests that `nft` accepts what it lists.
 class SavedRulesetTest {
     private static final String VIP = "10.0.1.2";
-    private static final String FORMER_NODE = "192.168.66.77";
+    private static final String PREVIOUS_NODE = "192.168.66.77";
     private static final List<BridgeNetwork> BRIDGES = List.of(new BridgeNetwork(
             "side-id",
             "side",
@@ -123,7 +123,7 @@ class SavedRulesetTest {
         return new NetworkNamespace(dataplane.namespace(id));
     }
 
-    private Set<String> answers(int port) {
+    private Set<String> responses(int port) {
         Set<String> heard = new TreeSet<>();
         try {
             for (String address : List.of(Hosts.address(1), Hosts.address6(1))) {
@@ -142,11 +142,11 @@ class SavedRulesetTest {
     @Test
     void theLoadedCopyWorksWithoutADaemon() throws IOException {
         publish(8080);
-        assertThat(answers(8080)).isEqualTo(ALL);
+        assertThat(responses(8080)).isEqualTo(ALL);
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + Rulesets.list(Hosts.host(1)));
-        assertThat(answers(8080)).isEqualTo(ALL);
-        assertThat(answers(8081)).isEqualTo(ALL);
+        assertThat(responses(8080)).isEqualTo(ALL);
+        assertThat(responses(8081)).isEqualTo(ALL);
         assertThat(Rulesets.list(Hosts.host(1))).contains("ip6 saddr != fe80::/10");
     }
 
@@ -170,31 +170,32 @@ class SavedRulesetTest {
     @ValueSource(strings = {Rulesets.FLUSH, ""})
     void aRunningDaemonRepairsAStaleCopy(String first) throws IOException {
         publish(8080);
-        String saved = savedWithFormerNode();
+        String saved = savedWithPreviousNode();
         dataplane.apply(state(9090));
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
-        reports.awaitRepair("nftables table inet panal", ALL, () -> answers(9090));
+        reports.awaitRepair("nftables table inet panal", ALL, () -> responses(9090));
         // The periodic check may have been between the tables.
-        reports.awaitRepair("nftables table bridge panal", ALL, () -> answers(9090));
+        reports.awaitRepair("nftables table bridge panal", ALL, () -> responses(9090));
         reports.awaitRepair(
                 "nftables table inet panal",
                 Set.of(),
                 () -> Rulesets.list(Hosts.host(1))
                         .lines()
-                        .filter(line -> line.contains(FORMER_NODE))
+                        .filter(line -> line.contains(PREVIOUS_NODE))
                         .collect(Collectors.toSet()));
         assertThat(dataplane.examine(false)).isEmpty();
         assertNothingIsStale();
     }
 
-    private static String savedWithFormerNode() {
-        return Rulesets.list(Hosts.host(1)) + "add element inet panal_firewall nodes4 { %s }\n".formatted(FORMER_NODE);
+    private static String savedWithPreviousNode() {
+        return Rulesets.list(Hosts.host(1))
+                + "add element inet panal_firewall nodes4 { %s }\n".formatted(PREVIOUS_NODE);
     }
 
     private static void assertNothingIsStale() {
         assertThat(Rulesets.list(Hosts.host(1)))
-                .doesNotContain("8080", FORMER_NODE)
+                .doesNotContain("8080", PREVIOUS_NODE)
                 .contains("table inet own")
                 .containsOnlyOnce(Firewalls.COMMENT);
     }
@@ -227,13 +228,13 @@ class SavedRulesetTest {
     @Test
     void aStartingDaemonReplacesAStaleCopy() throws IOException {
         dataplane.apply(state(8080));
-        String saved = savedWithFormerNode();
+        String saved = savedWithPreviousNode();
         dataplane.clear();
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
         dataplane = hosts.dataplane(1, RepairReports.often());
         publish(9090);
-        assertThat(answers(9090)).isEqualTo(ALL);
+        assertThat(responses(9090)).isEqualTo(ALL);
         assertNothingIsStale();
     }
 

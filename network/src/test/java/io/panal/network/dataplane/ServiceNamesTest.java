@@ -110,11 +110,11 @@ class ServiceNamesTest {
     }
 
     private Map<String, Integer> tally(int times) throws IOException {
-        Map<String, Integer> answers = new TreeMap<>();
+        Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < times; i++) {
-            answers.merge(hosts.fetch(client, VIP, 80), 1, Integer::sum);
+            responses.merge(hosts.fetch(client, VIP, 80), 1, Integer::sum);
         }
-        return answers;
+        return responses;
     }
 
     @Test
@@ -137,12 +137,12 @@ class ServiceNamesTest {
     void aTaskReachesItselfByItsServicesVirtualAddress() throws IOException {
         NetworkNamespace web = new NetworkNamespace(first.namespace("web.1"));
         // TCP and UDP share one counter.
-        Set<String> answers = new TreeSet<>();
-        answers.add("tcp " + hosts.fetch(web, VIP, 80));
-        answers.add("tcp " + hosts.fetch(web, VIP, 80));
-        answers.add("udp " + Hosts.fetchUdp(web, VIP, 80));
-        answers.add("udp " + Hosts.fetchUdp(web, VIP, 80));
-        assertThat(answers)
+        Set<String> responses = new TreeSet<>();
+        responses.add("tcp " + hosts.fetch(web, VIP, 80));
+        responses.add("tcp " + hosts.fetch(web, VIP, 80));
+        responses.add("udp " + Hosts.fetchUdp(web, VIP, 80));
+        responses.add("udp " + Hosts.fetchUdp(web, VIP, 80));
+        assertThat(responses)
                 .containsExactly(
                         "tcp web1 10.0.1.11", "tcp web2 10.0.1.11", "udp web1 10.0.1.11", "udp web2 10.0.1.11");
     }
@@ -164,7 +164,7 @@ class ServiceNamesTest {
     @Test
     void aNewDaemonKeepsServicesReachable() throws IOException {
         SocketChannel held = hosts.connect(client, VIP, 80);
-        String answer = Hosts.ask(held);
+        String response = Hosts.ask(held);
         first.close();
         assertThat(tally(4).values()).containsExactly(2, 2);
         Dataplane next = hosts.dataplane(1);
@@ -175,7 +175,7 @@ class ServiceNamesTest {
         assertThat(resolve("tasks.web", A)).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
         next.apply(state(1, "10.0.1.12"));
         assertThat(tally(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
-        assertThat(Hosts.ask(held)).isEqualTo(answer);
+        assertThat(Hosts.ask(held)).isEqualTo(response);
         assertThat(resolve("web", A)).containsExactly(VIP);
         assertThat(resolve("tasks.web", A)).containsExactly("10.0.1.12");
     }
@@ -307,18 +307,18 @@ class ServiceNamesTest {
                 try {
                     var from = datagrams.receive(buffer);
                     DnsMessage query = DnsMessage.query(buffer.flip()).orElseThrow();
-                    datagrams.send(query.answer(many, true), from);
+                    datagrams.send(query.response(many, true), from);
                     try (SocketChannel stream = streams.accept()) {
                         int length = ByteBuffer.wrap(
                                         stream.socket().getInputStream().readNBytes(2))
                                 .getShort();
                         byte[] question = stream.socket().getInputStream().readNBytes(length);
-                        ByteBuffer answer = DnsMessage.query(ByteBuffer.wrap(question))
+                        ByteBuffer response = DnsMessage.query(ByteBuffer.wrap(question))
                                 .orElseThrow()
-                                .answer(many, false);
-                        ByteBuffer out = ByteBuffer.allocate(2 + answer.remaining());
-                        stream.write(out.putShort((short) answer.remaining())
-                                .put(answer)
+                                .response(many, false);
+                        ByteBuffer out = ByteBuffer.allocate(2 + response.remaining());
+                        stream.write(out.putShort((short) response.remaining())
+                                .put(response)
                                 .flip());
                     }
                 } catch (IOException closed) {
@@ -349,7 +349,7 @@ class ServiceNamesTest {
                 try {
                     var from = server.receive(buffer);
                     DnsMessage query = DnsMessage.query(buffer.flip()).orElseThrow();
-                    server.send(query.answer(List.of(InetAddress.ofLiteral("192.0.2.7")), true), from);
+                    server.send(query.response(List.of(InetAddress.ofLiteral("192.0.2.7")), true), from);
                 } catch (IOException closed) {
                     return;
                 }
@@ -359,16 +359,16 @@ class ServiceNamesTest {
     }
 
     /// Answers all queries at a server with one address, or with an error code.
-    private static void answer(DatagramChannel server, String address, int code) {
+    private static void respond(DatagramChannel server, String address, int code) {
         Thread.ofVirtual().start(() -> {
             ByteBuffer buffer = ByteBuffer.allocate(512);
             try {
                 while (server.isOpen()) {
                     var from = server.receive(buffer.clear());
-                    ByteBuffer answer = DnsMessage.query(buffer.flip())
+                    ByteBuffer response = DnsMessage.query(buffer.flip())
                             .orElseThrow()
-                            .answer(List.of(InetAddress.ofLiteral(address)), true);
-                    server.send(answer.put(3, (byte) (answer.get(3) | code)), from);
+                            .response(List.of(InetAddress.ofLiteral(address)), true);
+                    server.send(response.put(3, (byte) (response.get(3) | code)), from);
                 }
             } catch (IOException closed) {
                 return;
@@ -396,8 +396,8 @@ class ServiceNamesTest {
         Files.writeString(hosts.resolvConf(), "nameserver " + Hosts.CLIENT + "\nnameserver " + Hosts.address(1) + "\n");
         try (DatagramChannel failing = serverIn(Hosts.client(), Hosts.CLIENT);
                 DatagramChannel good = serverIn(Hosts.host(1), Hosts.address(1))) {
-            answer(failing, "192.0.2.66", 2);
-            answer(good, "192.0.2.7", 0);
+            respond(failing, "192.0.2.66", 2);
+            respond(good, "192.0.2.7", 0);
             assertThat(resolve("example.org", A)).containsExactly("192.0.2.7");
             good.close();
             assertThat(resolve("example.org", A)).containsExactly("code 2");
@@ -420,8 +420,8 @@ class ServiceNamesTest {
                         serverIn(new NetworkNamespace(hosts.runDirectory(1).resolve("netns/web.1")), "10.0.1.11");
                 DatagramChannel two =
                         serverIn(new NetworkNamespace(hosts.runDirectory(2).resolve("netns/web.2")), "10.0.1.12")) {
-            answer(one, "192.0.2.7", 0);
-            answer(two, "192.0.2.7", 0);
+            respond(one, "192.0.2.7", 0);
+            respond(two, "192.0.2.7", 0);
             assertThat(resolve("tasks.example.org", A)).containsExactly("192.0.2.7");
         }
     }
@@ -432,7 +432,7 @@ class ServiceNamesTest {
         client = new NetworkNamespace(
                 first.attach(withServers("asker", "10.0.1.20", false)).namespace());
         try (DatagramChannel server = serverIn(Hosts.client(), Hosts.CLIENT)) {
-            answer(server, "192.0.2.7", 0);
+            respond(server, "192.0.2.7", 0);
             assertThat(resolve("example.org", A)).containsExactly("code 2");
             assertThat(resolve("web", A)).containsExactly(VIP);
         }
@@ -501,8 +501,8 @@ class ServiceNamesTest {
         return bytes.toByteArray();
     }
 
-    private static List<String> read(byte[] answer) throws IOException {
-        ByteBuffer in = ByteBuffer.wrap(answer);
+    private static List<String> read(byte[] response) throws IOException {
+        ByteBuffer in = ByteBuffer.wrap(response);
         int code = in.getShort(2) & 15;
         if (code != 0) {
             return List.of("code " + code);

@@ -42,19 +42,19 @@ class TakenAddressTest {
     /// A dockerd in a swarm has such interfaces.
     @Test
     void reportsATunnelOfAnotherProgramAndWaitsForItsEnd() throws IOException {
-        NetworkState wanted = Hosts.state(1, 2, List.of(2), List.of());
+        NetworkState desired = Hosts.state(1, 2, List.of(2), List.of());
         dataplane.clear();
         Hosts.in(1, "ip", "link", "add", "theirs", "type", "vxlan", "id", "4096", "dstport", "4789");
-        assertThat(dataplane.apply(wanted))
+        assertThat(dataplane.apply(desired))
                 .singleElement()
                 .asString()
                 .contains(
                         "network ingress is not usable on this node: another program", "`ip -d link show type vxlan`");
         try (DatagramSocket _ = Hosts.host(1).enter(() -> new DatagramSocket(4789))) {
             Hosts.in(1, "ip", "link", "delete", "theirs");
-            assertThat(dataplane.apply(wanted)).singleElement().asString().contains("another program");
+            assertThat(dataplane.apply(desired)).singleElement().asString().contains("another program");
         }
-        assertThat(dataplane.apply(wanted)).isEmpty();
+        assertThat(dataplane.apply(desired)).isEmpty();
     }
 
     @Test

@@ -52,13 +52,13 @@ class VirtualAddressesTest {
             last = next;
 
             held.values().removeIf(Optional::isEmpty);
-            Map<InetAddress, Optional<List<InetAddress>>> wanted = new HashMap<>();
+            Map<InetAddress, Optional<List<InetAddress>>> desired = new HashMap<>();
             new VirtualAddresses()
                     .of(state(services))
                     .get("net")
                     .tasks()
-                    .forEach((address, tasks) -> wanted.put(address, Optional.of(tasks)));
-            assertThat(held).isEqualTo(wanted);
+                    .forEach((address, tasks) -> desired.put(address, Optional.of(tasks)));
+            assertThat(held).isEqualTo(desired);
         }
     }
 

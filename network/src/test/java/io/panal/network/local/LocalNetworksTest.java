@@ -55,10 +55,10 @@ class LocalNetworksTest {
     @Test
     void changedSettingsReplaceTheDefaultNetwork() throws IOException {
         LocalNetwork before = LocalNetworks.withoutDataplane(directory).defaultNetwork();
-        var wanted = new NetworkRequest.Subnet("10.201.0.0/24", "", "10.201.0.1", Map.of());
+        var desired = new NetworkRequest.Subnet("10.201.0.0/24", "", "10.201.0.1", Map.of());
         var defaults = new NetworkDefaults(
                 new AddressPools(List.of(new AddressPools.Pool(Cidr.of("10.200.0.0/16"), 24))),
-                NetworkDefaults.single(NetworkDefaults.Traffic.DOCKER, false, List.of(wanted)),
+                NetworkDefaults.single(NetworkDefaults.Traffic.DOCKER, false, List.of(desired)),
                 Map.of("com.docker.network.driver.mtu", "1400"));
 
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory, defaults);

@@ -91,7 +91,8 @@ class SubnetsTest {
             10.1.3.0/24   | 10.1.0.0/16  | ''        | ''         | invalid ip-range 10.1.0.0/16: CIDR block is bigger than its parent subnet 10.1.3.0/24
             10.1.3.0/24   | ''           | ''        | 10.2.2.2   | auxiliary address: (a:10.2.2.2) must belong to the master pool: 10.1.3.0/24
             """)
-    void rejectsInvalidSubnetsInDockersWords(String cidr, String range, String gateway, String auxiliary, String why) {
+    void rejectsInvalidSubnetsInDockersWords(
+            String cidr, String range, String gateway, String auxiliary, String reason) {
         Subnets others = new Subnets(cidrs("10.77.0.0/24"), List.of(), AddressPools.DEFAULT);
         var asked = subnet(
                 cidr.replace("''", ""),
@@ -100,7 +101,7 @@ class SubnetsTest {
                 auxiliary.replace("''", ""));
         assertThatThrownBy(() -> others.choose(request(false, asked), ID))
                 .isInstanceOf(InvalidNetworkException.class)
-                .hasMessageStartingWith(why);
+                .hasMessageStartingWith(reason);
     }
 
     @Test

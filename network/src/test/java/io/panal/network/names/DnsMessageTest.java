@@ -42,21 +42,21 @@ class DnsMessageTest {
         List<InetAddress> many = IntStream.range(0, 100)
                 .mapToObj(i -> InetAddress.ofLiteral("10.0.1." + i))
                 .toList();
-        ByteBuffer cut = query(HEADER + WEB_A).answer(many, true);
+        ByteBuffer cut = query(HEADER + WEB_A).response(many, true);
         assertThat(cut.remaining()).isLessThanOrEqualTo(512);
         assertThat(cut.getShort(2) & 0x0200).isNotZero();
         ByteBuffer whole =
-                query(HEADER_WITH_OPTIONS + WEB_A + "0000291000000000000000").answer(many, true);
+                query(HEADER_WITH_OPTIONS + WEB_A + "0000291000000000000000").response(many, true);
         assertThat(whole.getShort(6)).isEqualTo((short) 100);
-        assertThat(query(HEADER + WEB_A).answer(many, false).getShort(6)).isEqualTo((short) 100);
+        assertThat(query(HEADER + WEB_A).response(many, false).getShort(6)).isEqualTo((short) 100);
     }
 
     @Test
     void aNameWithoutAddressesOfTheFamilyHasAnEmptyAnswer() {
-        ByteBuffer answer =
-                query(HEADER + "0377656200001c0001").answer(List.of(InetAddress.ofLiteral("10.0.1.2")), true);
-        assertThat(answer.getShort(2) & 15).isZero();
-        assertThat(answer.getShort(6)).isZero();
+        ByteBuffer response =
+                query(HEADER + "0377656200001c0001").response(List.of(InetAddress.ofLiteral("10.0.1.2")), true);
+        assertThat(response.getShort(2) & 15).isZero();
+        assertThat(response.getShort(6)).isZero();
     }
 
     @Test

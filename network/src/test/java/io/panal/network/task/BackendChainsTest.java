@@ -37,12 +37,12 @@ class BackendChainsTest {
         Random random = new Random(3);
         List<InetAddress> order = List.of();
         for (int step = 0; step < 1_000; step++) {
-            List<InetAddress> wanted = new ArrayList<>(backends(1, 20));
-            wanted.removeIf(_ -> random.nextBoolean());
+            List<InetAddress> desired = new ArrayList<>(backends(1, 20));
+            desired.removeIf(_ -> random.nextBoolean());
             List<InetAddress> before = order;
-            BackendChains.Order next = next(before, wanted, step);
+            BackendChains.Order next = next(before, desired, step);
             order = next.slots();
-            assertThat(order).containsExactlyInAnyOrderElementsOf(wanted);
+            assertThat(order).containsExactlyInAnyOrderElementsOf(desired);
             IntStream.range(0, Math.min(before.size(), order.size()))
                     .filter(slot -> !next.changed().contains(slot))
                     .forEach(slot -> assertThat(next.slots().get(slot)).isEqualTo(before.get(slot)));

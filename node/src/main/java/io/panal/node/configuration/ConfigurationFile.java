@@ -44,8 +44,8 @@ final class ConfigurationFile {
         return values;
     }
 
-    private static IOException refused(Path file, String why) {
-        return new IOException("unable to configure the daemon with file %s: %s".formatted(file, why));
+    private static IOException refused(Path file, String reason) {
+        return new IOException("unable to configure the daemon with file %s: %s".formatted(file, reason));
     }
 
     private static ObjectNode parse(Path file, String text) throws IOException {

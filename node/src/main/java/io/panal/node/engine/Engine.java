@@ -75,7 +75,7 @@ import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
 import io.panal.node.host.EventFeed;
-import io.panal.node.host.FormerSwarmNetworks;
+import io.panal.node.host.PreviousSwarmNetworks;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.NodeNetworks;
@@ -142,7 +142,7 @@ public final class Engine implements Handler, AutoCloseable {
                 new ManagerDigests(services::digestOf, registries::resolve));
         router = new Router(Router::notFound);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
-        new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))
+        new MembershipCalls(parts.swarm(), new PreviousSwarmNetworks(shared.containers(), shared.networks()))
                 .routes(router);
         new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
         new UsageCalls(parts.swarm(), new SwarmUsage(parts.usages()), parts.health()).routes(router);
@@ -200,9 +200,9 @@ public final class Engine implements Handler, AutoCloseable {
                         parts.facts().engineId(),
                         parts.facts().version(),
                         parts.facts().dataRoot().resolve("build-contexts")));
-        router.on("POST", "/grpc", buildkit::answer)
+        router.on("POST", "/grpc", buildkit::respond)
                 .on("POST", "/session", buildkit::ask)
-                .on("PRI", "*", buildkit::answerAtOnce);
+                .on("PRI", "*", buildkit::respondAtOnce);
         new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
         cluster.routes(router);
@@ -249,7 +249,7 @@ public final class Engine implements Handler, AutoCloseable {
             if (!remote.isAboutTask(call) && !Operation.of(route).equals(Optional.of(Operation.AUDIT_OF_NODE))) {
                 throw new HttpRefusal(403, "a node answers managers only about containers of tasks");
             }
-            endpoint.answer(call);
+            endpoint.respond(call);
         });
     }
 
@@ -263,15 +263,15 @@ public final class Engine implements Handler, AutoCloseable {
         return Stream.concat(
                         users
                                 .problem()
-                                .map(why -> Condition.warning(
-                                                Condition.Kind.PORTS, why, "stop the program that has that port")
+                                .map(reason -> Condition.warning(
+                                                Condition.Kind.PORTS, reason, "stop the program that has that port")
                                         .withSubject("users"))
                                 .stream(),
                         audit
                                 .problem()
-                                .map(why -> Condition.warning(
+                                .map(reason -> Condition.warning(
                                                 Condition.Kind.DISK,
-                                                why,
+                                                reason,
                                                 "free that disk before the daemon restarts; the lines wait in its memory")
                                         .withSubject("audit"))
                                 .stream())
@@ -297,21 +297,21 @@ public final class Engine implements Handler, AutoCloseable {
         return exchange -> router.handle(
                 exchange,
                 (route, call, endpoint) -> door.pass(
-                        route, call, allowed -> answer(allowed, admitted -> inside.pass(route, admitted, endpoint))));
+                        route, call, allowed -> respond(allowed, admitted -> inside.pass(route, admitted, endpoint))));
     }
 
     private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {
         if (Caller.current().limited().isPresent()
                 && Operation.of(route).orElseThrow().place() == Operation.Place.BOTH) {
-            cluster.answer(call);
-        } else if (!remote.answer(call)) {
-            endpoint.answer(call);
+            cluster.respond(call);
+        } else if (!remote.respond(call)) {
+            endpoint.respond(call);
         }
     }
 
-    private static void answer(Call call, Endpoint endpoint) throws IOException {
+    private static void respond(Call call, Endpoint endpoint) throws IOException {
         try {
-            endpoint.answer(call);
+            endpoint.respond(call);
         } catch (ApiRefusal refusal) {
             throw new HttpRefusal(refusal.status(), refusal.message());
         } catch (InvalidNetworkException refused) {

@@ -5,8 +5,8 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.core.health.AlertMessage;
 import io.panal.core.health.AlertPlan;
 import io.panal.core.health.Receiver;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
@@ -112,7 +112,7 @@ final class AlertSender {
             Secret stored = stale.get().secret();
             var update = new Command.UpdateSecret(
                     secret, stored.meta().version().index(), stored.spec().labels(), Optional.of(plan.state()));
-            Answer _ = role.submit(update, STORE);
+            Response _ = role.submit(update, STORE);
         }
     }
 }

@@ -60,7 +60,7 @@ final class LeaderHealth {
                 .findFirst()
                 .map(secret -> sender(new Duty(role.term(), secret.id()), secret)
                         .test()
-                        .map(why -> "the test did not reach %s: %s".formatted(name, why))
+                        .map(reason -> "the test did not reach %s: %s".formatted(name, reason))
                         .orElse(""))
                 .orElse("there is no receiver %s: see `panal alert ls`".formatted(name));
     }

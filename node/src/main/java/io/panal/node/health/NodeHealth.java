@@ -8,7 +8,7 @@ import io.panal.core.api.Standing;
 import io.panal.core.health.ConditionHistory;
 import io.panal.core.health.LostLeader;
 import io.panal.core.health.Problems;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Condition;
@@ -132,7 +132,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public void managerStarted(ManagerRole role) {
         var leader = new LeaderHealth(role, this::conditions);
-        role.answerBy(request -> HealthQuestion.respond(request, leader::reply));
+        role.respondBy(request -> HealthQuestion.respond(request, leader::reply));
         Runnable follow = () -> {
             leader.followReceivers();
             role.view().userAuthority().ifPresent(_ -> usersChanged.run());
@@ -205,10 +205,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         if (halt.filter(stop -> stop.cause() == Halt.Cause.FULL_DISK).isPresent()) {
             return List.of(Condition.critical(
                     Kind.MEMBERSHIP,
-                    "this manager has no vote: " + halt.get().why(),
+                    "this manager has no vote: " + halt.get().reason(),
                     "free that disk; the manager then goes on by itself"));
         }
-        Optional<String> why = switch (membership.state()) {
+        Optional<String> reason = switch (membership.state()) {
             case "error", "locked" -> Optional.of(membership.error());
             case "pending" -> Optional.of("it is joining a swarm, and no manager has admitted it yet");
             default -> node.problem();
@@ -216,13 +216,13 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         String cure = membership.state().equals("locked")
                 ? "run `docker swarm unlock`"
                 : "see \"Membership\" in the manual, or for a damaged file \"Repair a damaged node\" in the manual";
-        return why.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, cure)))
+        return reason.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, cure)))
                 .orElse(List.of());
     }
 
     private static Condition lostLeader(ManagerRole role) {
         View view = role.view();
-        Map<String, Candidacy.Answer> managers = new ConcurrentSkipListMap<>();
+        Map<String, Candidacy.Response> managers = new ConcurrentSkipListMap<>();
 
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Member member : role.consensus().members()) {
@@ -258,7 +258,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         Optional<HealthQuestion.Reply> given = role.isEmpty()
                 ? Optional.empty()
                 : question.askOf(request -> role.get().askLeader(request, timeout));
-        return given.orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
+        return given.orElseThrow(() -> new HttpRefusal(503, Responses.NO_LEADER.why()));
     }
 
     @Override

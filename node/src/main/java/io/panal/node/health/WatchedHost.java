@@ -65,8 +65,8 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         checks.put(
                 Kind.PORTS,
                 () -> node.portProblem()
-                        .map(why -> List.of(
-                                Condition.warning(Kind.PORTS, why, "on that node, run `systemctl restart panal`")))
+                        .map(reason -> List.of(
+                                Condition.warning(Kind.PORTS, reason, "on that node, run `systemctl restart panal`")))
                         .orElse(List.of()));
         checks.put(Kind.NETWORKS, this::networks);
         checks.put(Kind.ROUTES, this::routes);
@@ -193,21 +193,21 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
 
     private List<Condition> networks() {
         return dataplane.problems().stream()
-                .map(why -> Condition.warning(
-                                Kind.NETWORKS, why, "remove that cause; `panal network doctor` checks again")
-                        .withSubject(Integer.toHexString(why.hashCode())))
+                .map(reason -> Condition.warning(
+                                Kind.NETWORKS, reason, "remove that cause; `panal network doctor` checks again")
+                        .withSubject(Integer.toHexString(reason.hashCode())))
                 .toList();
     }
 
     private List<Condition> routes() {
         List<Condition> found = new ArrayList<>();
         proxy.problem()
-                .ifPresent(why -> found.add(
-                        Condition.critical(Kind.ROUTES, why, "remove that cause; the node tries again by itself")));
+                .ifPresent(reason -> found.add(
+                        Condition.critical(Kind.ROUTES, reason, "remove that cause; the node tries again by itself")));
         proxy.closedPorts()
-                .forEach((route, why) -> found.add(Condition.warning(
+                .forEach((route, reason) -> found.add(Condition.warning(
                                 Kind.ROUTES,
-                                route + ": " + why,
+                                route + ": " + reason,
                                 "write the container's own port into the label, and let the program listen on 0.0.0.0")
                         .withSubject(route)));
         return found;

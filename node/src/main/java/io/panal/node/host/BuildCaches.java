@@ -66,11 +66,11 @@ public final class BuildCaches {
     }
 
     /// Waits until the cache is free for the requested kind of sharing.
-    Use use(Build.Mount.Cache wanted) throws IOException, InterruptedException {
-        Use use = new Use(claimed(Hashes.hex(wanted.id()), wanted.sharing()));
+    Use use(Build.Mount.Cache requested) throws IOException, InterruptedException {
+        Use use = new Use(claimed(Hashes.hex(requested.id()), requested.sharing()));
         try {
             if (!Files.exists(use.files())) {
-                make(wanted, use.files());
+                make(requested, use.files());
             }
             Files.setLastModifiedTime(use.files(), FileTime.from(Instant.now()));
             return use;
@@ -101,13 +101,13 @@ public final class BuildCaches {
         }
     }
 
-    private void make(Build.Mount.Cache wanted, Path place) throws IOException {
+    private void make(Build.Mount.Cache requested, Path place) throws IOException {
         Path begun = Files.createDirectories(root.resolve(NEW + UUID.randomUUID()));
         try {
-            wanted.fill().into(begun);
-            Files.setAttribute(begun, "unix:uid", (int) wanted.access().user());
-            Files.setAttribute(begun, "unix:gid", (int) wanted.access().group());
-            Files.setAttribute(begun, "unix:mode", wanted.access().mode());
+            requested.fill().into(begun);
+            Files.setAttribute(begun, "unix:uid", (int) requested.access().user());
+            Files.setAttribute(begun, "unix:gid", (int) requested.access().group());
+            Files.setAttribute(begun, "unix:mode", requested.access().mode());
             if (!Files.exists(place)) {
                 // Of several builds that share a new cache, the first one fills it.
                 lock.lock();

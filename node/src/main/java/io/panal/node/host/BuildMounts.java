@@ -23,12 +23,12 @@ public final class BuildMounts implements AutoCloseable {
     private final Map<String, BuildCaches.Use> caches = new HashMap<>();
 
     /// Waits for caches that other builds use exclusively.
-    static BuildMounts of(List<Build.Mount> wanted, BuildCaches caches, Path secrets)
+    static BuildMounts of(List<Build.Mount> requested, BuildCaches caches, Path secrets)
             throws IOException, InterruptedException {
         BuildMounts mounts = new BuildMounts(secrets);
         try {
-            mounts.take(wanted, caches);
-            for (Build.Mount each : wanted) {
+            mounts.take(requested, caches);
+            for (Build.Mount each : requested) {
                 mounts.plans.add(mounts.plan(each));
             }
             return mounts;
@@ -47,9 +47,9 @@ public final class BuildMounts implements AutoCloseable {
     }
 
     /// All builds lock caches in the same order, which prevents deadlocks.
-    private void take(List<Build.Mount> wanted, BuildCaches caches) throws IOException, InterruptedException {
+    private void take(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
-        for (Build.Mount each : wanted) {
+        for (Build.Mount each : requested) {
             if (each instanceof Build.Mount.Cache cache) {
                 sorted.add(cache);
             }
@@ -64,8 +64,8 @@ public final class BuildMounts implements AutoCloseable {
         }
     }
 
-    private MountPlan plan(Build.Mount wanted) throws IOException {
-        return switch (wanted) {
+    private MountPlan plan(Build.Mount requested) throws IOException {
+        return switch (requested) {
             case Build.Mount.Files(Path source, String target, boolean readOnly) ->
                 new MountPlan.Bind(source.toString(), target, readOnly, "");
             case Build.Mount.Memory(String target, long sizeBytes) -> new MountPlan.Memory(target, sizeBytes, 0);

@@ -350,11 +350,11 @@ public final class ContainerCreation {
     }
 
     private void refuseAppArmor(SecurityOptions options) throws ContainersException {
-        Optional<String> wanted = options.appArmor().filter(name -> !name.equals(IsolationPlan.UNCONFINED));
-        if (wanted.isPresent() && !containers.hasAppArmor()) {
+        Optional<String> requested = options.appArmor().filter(name -> !name.equals(IsolationPlan.UNCONFINED));
+        if (requested.isPresent() && !containers.hasAppArmor()) {
             throw ContainersException.invalid(
                     "--security-opt apparmor=%s: this host has no AppArmor; run the container without it"
-                            .formatted(wanted.get()));
+                            .formatted(requested.get()));
         }
     }
 
@@ -418,27 +418,27 @@ public final class ContainerCreation {
     ///
     /// @param memoryNow memory limit of an existing container, which the request may leave unchanged; 0 for a
     ///   new one
-    public static ContainerLimits share(Resources wanted, long memoryNow) throws ContainersException {
-        long memory = wanted.memory();
+    public static ContainerLimits share(Resources requested, long memoryNow) throws ContainersException {
+        long memory = requested.memory();
         if (memory != 0 && memory < 6L << 20) {
             throw ContainersException.invalid("Minimum memory limit allowed is 6MB");
         }
-        long nanoCpus = wanted.nanoCpus();
+        long nanoCpus = requested.nanoCpus();
         int cores = Runtime.getRuntime().availableProcessors();
         if (nanoCpus < 0 || nanoCpus > cores * 1_000_000_000L) {
             throw ContainersException.invalid(
                     "range of CPUs is from 0.01 to %d.00, as there are only %d CPUs available".formatted(cores, cores));
         }
-        long quota = wanted.cpuQuota();
+        long quota = requested.cpuQuota();
         if (nanoCpus == 0 && quota > 0) {
-            nanoCpus = ContainerLimits.nanoCpus(quota, wanted.cpuPeriod());
+            nanoCpus = ContainerLimits.nanoCpus(quota, requested.cpuPeriod());
         }
         return new ContainerLimits(
                 nanoCpus,
                 memory,
-                Math.max(0, wanted.pidsLimit().orElse(0L)),
+                Math.max(0, requested.pidsLimit().orElse(0L)),
                 DEFAULT_SHARED_MEMORY,
                 List.of(),
-                Optional.of(IsolationOptions.limits(wanted, memory == 0 ? memoryNow : memory)));
+                Optional.of(IsolationOptions.limits(requested, memory == 0 ? memoryNow : memory)));
     }
 }

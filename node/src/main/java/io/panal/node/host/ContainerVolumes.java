@@ -106,9 +106,11 @@ public final class ContainerVolumes {
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
     /// keeps its labels.
     public Volumes.Volume ensure(Volumes.Wish wish, Map<String, String> labels) throws IOException {
-        Optional<String> why = wish.refusal();
-        if (why.isPresent()) {
-            throw wish.isLocal() ? ContainersException.invalid(why.get()) : ContainersException.missing(why.get());
+        Optional<String> reason = wish.refusal();
+        if (reason.isPresent()) {
+            throw wish.isLocal()
+                    ? ContainersException.invalid(reason.get())
+                    : ContainersException.missing(reason.get());
         }
         String name = wish.name();
         boolean known = volumes.find(name).isPresent();

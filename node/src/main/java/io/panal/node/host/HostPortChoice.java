@@ -52,10 +52,10 @@ final class HostPortChoice {
         asked.values().forEach(bindings -> reserved.addAll(numbers(bindings)));
         Map<String, List<PortBinding>> chosen = new LinkedHashMap<>();
         for (var entry : asked.entrySet()) {
-            List<Integer> former = numbers(details.ports().getOrDefault(entry.getKey(), List.of()));
+            List<Integer> previous = numbers(details.ports().getOrDefault(entry.getKey(), List.of()));
             List<PortBinding> bindings = new ArrayList<>();
             for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY) : entry.getValue()) {
-                int port = port(binding.hostPort(), protocol(entry.getKey()), former);
+                int port = port(binding.hostPort(), protocol(entry.getKey()), previous);
                 reserved.add(port);
                 bindings.add(new PortBinding(binding.hostIp(), String.valueOf(port)));
             }
@@ -86,20 +86,20 @@ final class HostPortChoice {
     }
 
     /// @param published empty, 0, a number or a range
-    /// @param former the ports of the last start, which clients may have noted
-    private int port(String published, String protocol, List<Integer> former) throws IOException {
+    /// @param previous the ports of the last start, which clients may have noted
+    private int port(String published, String protocol, List<Integer> previous) throws IOException {
         if (isFixed(published)) {
             return Integer.parseInt(published);
         }
         IntPredicate isFree = port -> !isPromised(port) && FreePort.isFree(port, protocol);
         if (!published.contains("-")) {
-            Optional<Integer> again = former.stream().filter(isFree::test).findFirst();
+            Optional<Integer> again = previous.stream().filter(isFree::test).findFirst();
             return again.isPresent() ? again.get() : anyPort(protocol);
         }
         String[] ends = published.split("-", 2);
         int first = Integer.parseInt(ends[0]);
         int last = Integer.parseInt(ends[1]);
-        IntStream again = former.stream().mapToInt(port -> port).filter(port -> first <= port && port <= last);
+        IntStream again = previous.stream().mapToInt(port -> port).filter(port -> first <= port && port <= last);
         return IntStream.concat(again, IntStream.rangeClosed(first, last))
                 .filter(isFree)
                 .findFirst()

@@ -68,16 +68,16 @@ public final class ImageNames {
 
     /// An image that was loaded or built has no name with its digest, and may have no name at all.
     private Optional<StoredImage> pinned(String text) throws ContainersException {
-        Reference wanted;
+        Reference requested;
         try {
-            wanted = Reference.parse(text);
+            requested = Reference.parse(text);
         } catch (InvalidReferenceException noName) {
             return Optional.empty();
         }
-        Optional<String> name = wanted.digest().flatMap(digest -> store.nameOf(digest.toString()));
+        Optional<String> name = requested.digest().flatMap(digest -> store.nameOf(digest.toString()));
         return name.isEmpty()
                 ? Optional.empty()
-                : store.find(name.get()).filter(image -> image.mayBelongTo(wanted.name()));
+                : store.find(name.get()).filter(image -> image.mayBelongTo(requested.name()));
     }
 
     private Optional<StoredImage> named(String text) throws ContainersException {

@@ -67,8 +67,8 @@ final class IsolationOptions {
         return Optional.of(further).filter(given -> !given.equals(IsolationPlan.Further.NONE));
     }
 
-    private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> wanted) {
-        wanted.forEach(each -> limits.add(new IsolationPlan.DiskRate(limit, each.path(), each.rate())));
+    private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
+        requested.forEach(each -> limits.add(new IsolationPlan.DiskRate(limit, each.path(), each.rate())));
     }
 
     /// The client sends `--security-opt systempaths=unconfined` as two empty lists; null means the default.
@@ -80,13 +80,13 @@ final class IsolationOptions {
                 : Optional.empty();
     }
 
-    private static IsolationPlan.Namespaces namespaces(HostConfig.Namespaces wanted) throws ContainersException {
+    private static IsolationPlan.Namespaces namespaces(HostConfig.Namespaces requested) throws ContainersException {
         Set<String> ofHost = new TreeSet<>();
         Map<String, String> ofOthers = new TreeMap<>();
         for (Mode mode : List.of(
-                new Mode("pid", wanted.pidMode(), List.of("", "private")),
-                new Mode("ipc", wanted.ipcMode(), List.of("", "private", "shareable", "none")),
-                new Mode("uts", wanted.utsMode(), List.of("", "private")))) {
+                new Mode("pid", requested.pidMode(), List.of("", "private")),
+                new Mode("ipc", requested.ipcMode(), List.of("", "private", "shareable", "none")),
+                new Mode("uts", requested.utsMode(), List.of("", "private")))) {
             if (mode.said().equals("host")) {
                 ofHost.add(mode.kind());
             } else if (mode.other().isPresent() && !mode.kind().equals("uts")) {
@@ -97,11 +97,11 @@ final class IsolationOptions {
             }
         }
         return new IsolationPlan.Namespaces(
-                ownGroups(wanted.cgroupnsMode()),
+                ownGroups(requested.cgroupnsMode()),
                 ofHost,
                 ofOthers.isEmpty() ? Optional.empty() : Optional.of(ofOthers),
-                wanted.ipcMode().equals("shareable") ? Optional.of(true) : Optional.empty(),
-                wanted.ipcMode().equals("none") ? Optional.of(true) : Optional.empty());
+                requested.ipcMode().equals("shareable") ? Optional.of(true) : Optional.empty(),
+                requested.ipcMode().equals("none") ? Optional.of(true) : Optional.empty());
     }
 
     /// The mode of a namespace.
@@ -189,9 +189,9 @@ final class IsolationOptions {
                 weight == 0 ? Optional.empty() : Optional.of(weight));
     }
 
-    private static void refuse(boolean wrong, String why) throws ContainersException {
+    private static void refuse(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
-            throw ContainersException.invalid(why);
+            throw ContainersException.invalid(reason);
         }
     }
 }

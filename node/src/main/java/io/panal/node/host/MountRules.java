@@ -168,9 +168,9 @@ final class MountRules {
         refuse(options.isPresent() && !mount.type().equals(type), "field %s must not be specified".formatted(field));
     }
 
-    private static void refuse(boolean wrong, String why) throws ContainersException {
+    private static void refuse(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
-            throw ContainersException.invalid(why);
+            throw ContainersException.invalid(reason);
         }
     }
 }

@@ -127,9 +127,9 @@ final class RequestRules {
         }
     }
 
-    private static void refuse(boolean wrong, String why) throws ContainersException {
+    private static void refuse(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
-            throw ContainersException.invalid(why);
+            throw ContainersException.invalid(reason);
         }
     }
 }

@@ -33,9 +33,9 @@ public final class TaskImages implements TaskWork.ImageSource {
     private final ImageStore store;
     private final SharedImages sharing;
     private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
-    private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+    private final Map<String, Lookup> responses = new ConcurrentHashMap<>();
 
-    private record Answer(Stopwatch age, Optional<String> refusal) {
+    private record Lookup(Stopwatch age, Optional<String> refusal) {
         boolean isFresh() {
             return !age.hasReached(SAME_ANSWER);
         }
@@ -50,26 +50,26 @@ public final class TaskImages implements TaskWork.ImageSource {
 
     /// A tag that no registry has means the image that the manager had under it, if it had one.
     @Override
-    public String ensure(TaskImage wanted) throws IOException, InterruptedException {
-        if (wanted.managerDigest().isEmpty()) {
-            return ensure(wanted.reference(), wanted.registryAuth());
+    public String ensure(TaskImage requested) throws IOException, InterruptedException {
+        if (requested.managerDigest().isEmpty()) {
+            return ensure(requested.reference(), requested.registryAuth());
         }
-        Reference tag = reference(wanted.reference());
-        if (obtain(tag, wanted.registryAuth()).isEmpty()) {
+        Reference tag = reference(requested.reference());
+        if (obtain(tag, requested.registryAuth()).isEmpty()) {
             return tag.storeName();
         }
-        String pinned = tag.name() + "@" + wanted.managerDigest();
+        String pinned = tag.name() + "@" + requested.managerDigest();
         Optional<StoredImage> local = store.findWhole(tag.storeName());
         if (local.isEmpty()) {
-            return ensure(pinned, wanted.registryAuth());
+            return ensure(pinned, requested.registryAuth());
         }
         // A registry that is down must not replace what it gave this node by the manager's older copy.
         boolean isPulled = store.has(tag.name() + "@" + local.get().digest());
-        if (isPulled || local.get().digest().equals(wanted.managerDigest())) {
+        if (isPulled || local.get().digest().equals(requested.managerDigest())) {
             return tag.storeName();
         }
         Reference managers = reference(pinned);
-        boolean isUsable = obtain(managers, wanted.registryAuth()).isEmpty()
+        boolean isUsable = obtain(managers, requested.registryAuth()).isEmpty()
                 && store.find(managers.storeName())
                         .filter(other -> architecture(other).equals(architecture(local.get())))
                         .isPresent();
@@ -118,18 +118,18 @@ public final class TaskImages implements TaskWork.ImageSource {
         ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
         lock.lockInterruptibly();
         try {
-            Answer answer = answers.get(key);
-            if (answer == null || !answer.isFresh()) {
+            Lookup response = responses.get(key);
+            if (response == null || !response.isFresh()) {
                 Stopwatch asked = Stopwatch.started();
                 Optional<String> refusal = refusal(name, registryAuth);
                 // A slow failure counts from its end, or each task that has waited for it would wait for its own.
-                answer = new Answer(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
-                answers.put(key, answer);
+                response = new Lookup(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
+                responses.put(key, response);
             }
-            return answer.refusal();
+            return response.refusal();
         } finally {
             lock.unlock();
-            answers.values().removeIf(old -> !old.isFresh());
+            responses.values().removeIf(old -> !old.isFresh());
         }
     }
 

@@ -94,7 +94,7 @@ public final class Invitations implements Closeable {
             }
             return listener.get();
         }
-        PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::answer);
+        PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::handle);
         listener = Optional.of(opened);
         firewall.listens(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
         Thread _ = LastingThreads.virtual("invitations-end").start(() -> watch(opened));
@@ -145,7 +145,7 @@ public final class Invitations implements Closeable {
         }
     }
 
-    private void answer(Exchange exchange) throws IOException {
+    private void handle(Exchange exchange) throws IOException {
         String shown = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
         secrets.removeIf(this::hasEnded);
         Optional<InvitationSecret> secret =

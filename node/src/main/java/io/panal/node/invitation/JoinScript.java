@@ -24,8 +24,8 @@ final class JoinScript {
     }
 
     /// A script that prints an error.
-    static String refusing(String why) {
-        return "echo %s >&2\nexit 1\n".formatted(quoted("panal: " + why));
+    static String refusing(String reason) {
+        return "echo %s >&2\nexit 1\n".formatted(quoted("panal: " + reason));
     }
 
     private static String quoted(String text) {

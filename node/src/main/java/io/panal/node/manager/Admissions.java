@@ -8,8 +8,8 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.link.Enrollment;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -86,7 +86,7 @@ final class Admissions implements Enrollment {
         if (role.isEmpty()) {
             return new Verdict.Refused(WRONG_TOKEN);
         }
-        if (!applicant.former().isEmpty()) {
+        if (!applicant.previous().isEmpty()) {
             return readmit(applicant, role.get(), cluster.get());
         }
         Optional<Node.Arrival> arrival;
@@ -119,7 +119,7 @@ final class Admissions implements Enrollment {
     /// The token never changes the node's role, and a worker's token never brings a manager's certificate.
     private Verdict readmit(Applicant applicant, NodeRole ofToken, Cluster cluster) {
         Optional<Node> node = applicant
-                .formerName(roots())
+                .previousName(roots())
                 .filter(name -> name.clusterId().equals(cluster.id().value()))
                 .flatMap(name -> state.view().nodes().find(new Id<>(name.nodeId())));
         if (node.isEmpty()) {
@@ -176,13 +176,13 @@ final class Admissions implements Enrollment {
         String id = node.id().value();
         NodeRole role = node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER;
         return admitted(
-                () -> new Answer.Done(id, 0, List.of()),
+                () -> new Response.Done(id, 0, List.of()),
                 cluster,
                 new NodeName(id, role, cluster.id().value()));
     }
 
     /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
-    private Verdict admitted(Supplier<Answer> admission, Cluster cluster, NodeName name) {
+    private Verdict admitted(Supplier<Response> admission, Cluster cluster, NodeName name) {
         Optional<ExternalAuthority> external = SwarmKeys.external(
                 cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
         if (external.isEmpty()) {
@@ -208,17 +208,17 @@ final class Admissions implements Enrollment {
         });
     }
 
-    private static Verdict verdict(Answer answer, Verdict granted) {
-        return switch (answer) {
-            case Answer.Done _ -> granted;
-            case Answer.Refused(String why) -> new Verdict.Refused(why);
-            case Answer.Denied(String why) -> new Verdict.Refused(why);
-            case Answer.Conflict(String why) -> new Verdict.Refused(why);
-            case Answer.NameTaken(String why) -> new Verdict.Refused(why);
-            case Answer.Missing(String why) -> new Verdict.Refused(why);
-            case Answer.Unsupported(String why) -> new Verdict.Refused(why);
-            case Answer.OutOfSequence(String why) -> new Verdict.Later(why);
-            case Answer.Unavailable(String why) -> new Verdict.Later(why);
+    private static Verdict verdict(Response response, Verdict granted) {
+        return switch (response) {
+            case Response.Done _ -> granted;
+            case Response.Refused(String reason) -> new Verdict.Refused(reason);
+            case Response.Denied(String reason) -> new Verdict.Refused(reason);
+            case Response.Conflict(String reason) -> new Verdict.Refused(reason);
+            case Response.NameTaken(String reason) -> new Verdict.Refused(reason);
+            case Response.Missing(String reason) -> new Verdict.Refused(reason);
+            case Response.Unsupported(String reason) -> new Verdict.Refused(reason);
+            case Response.OutOfSequence(String reason) -> new Verdict.Later(reason);
+            case Response.Unavailable(String reason) -> new Verdict.Later(reason);
         };
     }
 
@@ -226,12 +226,12 @@ final class Admissions implements Enrollment {
         return leaderAddress.get().<Verdict>map(Verdict.Elsewhere::new).orElseGet(() -> new Verdict.Later(NO_LEADER));
     }
 
-    private Answer ask(Command command) {
+    private Response ask(Command command) {
         try {
             return runtime.ask(command, TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return new Answer.Unavailable("interrupted");
+            return new Response.Unavailable("interrupted");
         }
     }
 }

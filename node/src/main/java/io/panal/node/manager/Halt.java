@@ -6,9 +6,9 @@ import java.io.IOException;
 
 /// Why a manager runs without its log. Its node still runs tasks, and ends the halt when it can.
 ///
-/// @param why sentences for a user
+/// @param reason sentences for a user
 /// @param alone whether the state is loaded and there is no other manager, so that no newer state can exist
-public record Halt(Cause cause, String why, boolean alone) {
+public record Halt(Cause cause, String reason, boolean alone) {
     public enum Cause {
         FULL_DISK,
         DAMAGE,

@@ -4,10 +4,10 @@ import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.consensus.link.ManagerLinks;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.LeaderRequest;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -38,12 +38,12 @@ final class LeaderRequests {
     ///
     /// @return false if no leader answers: this manager's state may then be old
     boolean catchUp(Deadline deadline) throws InterruptedException {
-        return carriedOut(LeaderRequest.toCatchUp(end(deadline)), deadline) instanceof Answer.Done;
+        return carriedOut(LeaderRequest.toCatchUp(end(deadline)), deadline) instanceof Response.Done;
     }
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
-    Answer submit(Command command, Deadline deadline) throws InterruptedException {
-        Optional<Answer> refusal = MixedReleases.refusal(command, manager.view());
+    Response submit(Command command, Deadline deadline) throws InterruptedException {
+        Optional<Response> refusal = MixedReleases.refusal(command, manager.view());
         Command sent = MixedReleases.compatible(command, manager.view());
         return refusal.isPresent() ? refusal.get() : carriedOut(LeaderRequest.toDo(sent, end(deadline)), deadline);
     }
@@ -53,14 +53,14 @@ final class LeaderRequests {
         return Instant.EPOCH.plus(deadline.left());
     }
 
-    private Answer carriedOut(LeaderRequest request, Deadline deadline) throws InterruptedException {
+    private Response carriedOut(LeaderRequest request, Deadline deadline) throws InterruptedException {
         Instant end = end(deadline);
         long seen = leadership.count();
         LeaderRequest.Event event = new LeaderRequest.Begun();
         while (true) {
-            LeaderRequest.Effect wanted =
+            LeaderRequest.Effect desired =
                     request.on(event, end.minus(deadline.left())).getFirst();
-            switch (wanted) {
+            switch (desired) {
                 case LeaderRequest.Ask(Optional<Command> command) -> {
                     seen = leadership.count();
                     event = asked(command, deadline);
@@ -74,8 +74,8 @@ final class LeaderRequests {
                             leadership.await(seen, Duration.between(end, until).plus(deadline.left()));
                     event = new LeaderRequest.Waited();
                 }
-                case LeaderRequest.End(Answer answer) -> {
-                    return answer;
+                case LeaderRequest.End(Response response) -> {
+                    return response;
                 }
             }
         }
@@ -84,13 +84,13 @@ final class LeaderRequests {
     private LeaderRequest.Event asked(Optional<Command> command, Deadline deadline) throws InterruptedException {
         Optional<Halt> halt = manager.halt();
         if (halt.isPresent()) {
-            return new LeaderRequest.Halted(halt.get().why(), halt.get().alone());
+            return new LeaderRequest.Halted(halt.get().reason(), halt.get().alone());
         }
         try {
-            Optional<LeaderRequest.Event> answer = runtime.isLeading()
+            Optional<LeaderRequest.Event> response = runtime.isLeading()
                     ? Optional.of(askedSelf(command, deadline))
-                    : forwarded(request(command), deadline).map(bytes -> answer(command, bytes));
-            return answer.orElseGet(
+                    : forwarded(request(command), deadline).map(bytes -> response(command, bytes));
+            return response.orElseGet(
                     () -> new LeaderRequest.NotLed(manager.leader().isPresent()));
         } catch (IOException failed) {
             LOG.log(INFO, () -> "the leader did not answer a request reason=" + failed.getMessage());
@@ -116,10 +116,10 @@ final class LeaderRequests {
         return ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
     }
 
-    private static LeaderRequest.Event answer(Optional<Command> command, byte[] answer) {
+    private static LeaderRequest.Event response(Optional<Command> command, byte[] response) {
         return command.isPresent()
-                ? new LeaderRequest.Answered(Codec.BINARY.read(answer, Answer.class))
-                : new LeaderRequest.Confirmed(ByteBuffer.wrap(answer).getLong());
+                ? new LeaderRequest.Answered(Codec.BINARY.read(response, Response.class))
+                : new LeaderRequest.Confirmed(ByteBuffer.wrap(response).getLong());
     }
 
     /// Has the leader relay a node's stream to this manager.
@@ -127,10 +127,10 @@ final class LeaderRequests {
     /// @return the reason if it refuses; empty if it relays the stream
     Optional<String> relay(StreamRelays.Order order, Deadline deadline) throws IOException, InterruptedException {
         byte[] request = request(ManagerCalls.RELAY, Codec.BINARY.write(order));
-        Optional<byte[]> answer = forwarded(request, deadline);
-        String why = answer.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
-                .orElse(Answers.NO_LEADER.why());
-        return why.isEmpty() ? Optional.empty() : Optional.of(why);
+        Optional<byte[]> response = forwarded(request, deadline);
+        String reason = response.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
+                .orElse(Responses.NO_LEADER.why());
+        return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
     }
 
     /// Waits for a leader, but never repeats a question that one may have received.
@@ -139,10 +139,10 @@ final class LeaderRequests {
         byte[] request = request(ManagerCalls.HEALTH, question);
         while (!deadline.isOver() && manager.halt().isEmpty()) {
             long seen = leadership.count();
-            Optional<byte[]> answer =
+            Optional<byte[]> response =
                     runtime.isLeading() ? Optional.of(locally.apply(question)) : forwarded(request, deadline);
-            if (answer.isPresent()) {
-                return answer;
+            if (response.isPresent()) {
+                return response;
             }
             boolean _ = leadership.await(seen, Duration.ofMillis(100));
         }

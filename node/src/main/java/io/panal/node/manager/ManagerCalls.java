@@ -7,8 +7,8 @@ import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.ChangeResult;
 import io.panal.consensus.log.Member;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ final class ManagerCalls implements ManagerServices {
         void announceCommits();
 
         /// See [ManagerRole#askLeader].
-        default byte[] answer(byte[] question) {
+        default byte[] respond(byte[] question) {
             return new byte[1];
         }
     }
@@ -69,7 +69,7 @@ final class ManagerCalls implements ManagerServices {
     }
 
     @Override
-    public void sessionClosed(NodeSession session, String why) {
+    public void sessionClosed(NodeSession session, String reason) {
         runtime.sessionClosed(session);
     }
 
@@ -86,10 +86,10 @@ final class ManagerCalls implements ManagerServices {
         return Optional.of(
                 switch (request[0]) {
                     case COMMAND -> Codec.BINARY.write(ask(Codec.BINARY.read(content, Command.class), left));
-                    case HEALTH -> lead.answer(content);
+                    case HEALTH -> lead.respond(content);
                     case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.Order.class));
                     default ->
-                        Codec.BINARY.write(new Answer.Unsupported(
+                        Codec.BINARY.write(new Response.Unsupported(
                                 "a request of unknown kind %d; do all managers run the same version?"
                                         .formatted(request[0])));
                 });
@@ -123,14 +123,14 @@ final class ManagerCalls implements ManagerServices {
         return new byte[1];
     }
 
-    private Answer ask(Command command, Duration left) {
+    private Response ask(Command command, Duration left) {
         try {
-            Answer answer = runtime.ask(command, left);
+            Response response = runtime.ask(command, left);
             lead.announceCommits();
-            return answer;
+            return response;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return new Answer.Unavailable("interrupted");
+            return new Response.Unavailable("interrupted");
         }
     }
 

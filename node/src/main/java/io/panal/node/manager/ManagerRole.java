@@ -20,8 +20,8 @@ import io.panal.consensus.log.StateAndListener;
 import io.panal.consensus.log.Submission;
 import io.panal.core.health.Observation;
 import io.panal.core.health.ScaleStatus;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
@@ -69,7 +69,7 @@ public final class ManagerRole implements AutoCloseable {
     /// Why this manager has closed its log and changes nothing; its owner restarts it later.
     private volatile Optional<Halt> halt = Optional.empty();
     private volatile boolean isDismissed;
-    private volatile UnaryOperator<byte[]> answers = _ -> new byte[1];
+    private volatile UnaryOperator<byte[]> responder = _ -> new byte[1];
 
     /// Empty until the log's member is created; events that come earlier are handled afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
@@ -153,24 +153,24 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     private void applyRetention(View before, View after) {
-        Optional<Cluster.Raft> wanted =
+        Optional<Cluster.Raft> desired =
                 after.cluster().map(cluster -> cluster.spec().raft());
-        if (!wanted.equals(before.cluster().map(cluster -> cluster.spec().raft()))) {
-            wanted.map(ManagerRole::retention)
+        if (!desired.equals(before.cluster().map(cluster -> cluster.spec().raft()))) {
+            desired.map(ManagerRole::retention)
                     .ifPresent(rules -> whenStarted(() -> consensus().retain(rules)));
         }
     }
 
     /// Zero means "not set", as in Docker; the API's numbers are unsigned.
-    private static Retention retention(Cluster.Raft wanted) {
+    private static Retention retention(Cluster.Raft desired) {
         return new Retention(
-                orDefault(wanted.snapshotInterval(), Retention.DEFAULT.snapshotEntries()),
-                Math.max(0, wanted.keepOldSnapshots().orElse(Retention.DEFAULT.oldSnapshots())),
-                orDefault(wanted.logEntriesForSlowFollowers(), Retention.DEFAULT.entriesForSlowFollowers()));
+                orDefault(desired.snapshotInterval(), Retention.DEFAULT.snapshotEntries()),
+                Math.max(0, desired.keepOldSnapshots().orElse(Retention.DEFAULT.oldSnapshots())),
+                orDefault(desired.logEntriesForSlowFollowers(), Retention.DEFAULT.entriesForSlowFollowers()));
     }
 
-    private static long orDefault(long wanted, long otherwise) {
-        return wanted == 0 ? otherwise : wanted < 0 ? Long.MAX_VALUE : wanted;
+    private static long orDefault(long desired, long otherwise) {
+        return desired == 0 ? otherwise : desired < 0 ? Long.MAX_VALUE : desired;
     }
 
     /// This manager's present copy of the state.
@@ -200,7 +200,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Why this manager has halted; empty if it has not.
     public Optional<String> halted() {
-        return halt.map(Halt::why);
+        return halt.map(Halt::reason);
     }
 
     /// What the log's member does at this moment.
@@ -274,18 +274,18 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
-    public Answer submit(Command command, Duration timeout) throws InterruptedException {
-        Optional<Answer> refusal =
+    public Response submit(Command command, Duration timeout) throws InterruptedException {
+        Optional<Response> refusal =
                 OwnCertificates.refusal(command, state.view()).or(() -> Credentials.refusal(command, state.view()));
         Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
         Deadline end = Deadline.after(timeout);
-        Answer answer = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
-        if (answer instanceof Answer.Done && demoted.isPresent() && !hasLeft(demoted.get(), end)) {
-            return new Answer.Unavailable(
+        Response response = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
+        if (response instanceof Response.Done && demoted.isPresent() && !hasLeft(demoted.get(), end)) {
+            return new Response.Unavailable(
                     "node %s is being demoted, but may still have a vote among the managers: keep it running until its `docker info` says \"Is Manager: false\". `docker node inspect` says what it waits for"
                             .formatted(demoted.get()));
         }
-        return answer;
+        return response;
     }
 
     /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
@@ -301,15 +301,15 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Sets who answers [#askLeader] while this manager leads.
-    public void answerBy(UnaryOperator<byte[]> health) {
-        answers = health;
+    public void respondBy(UnaryOperator<byte[]> health) {
+        responder = health;
     }
 
     /// Asks the leader about the swarm's health, past its actor.
     ///
     /// @return empty if no leader was found in time
     public Optional<byte[]> askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
-        return requests.ask(question, answers, Deadline.after(timeout));
+        return requests.ask(question, responder, Deadline.after(timeout));
     }
 
     /// Only the leader has measured anything.
@@ -408,15 +408,15 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public Answer submit(Command command) throws InterruptedException {
+        public Response submit(Command command) throws InterruptedException {
             return requests.submit(command, Deadline.after(TIMEOUT));
         }
     }
 
     private final class OwnLead implements ManagerCalls.Lead {
         @Override
-        public byte[] answer(byte[] question) {
-            return answers.apply(question);
+        public byte[] respond(byte[] question) {
+            return responder.apply(question);
         }
 
         @Override
@@ -505,20 +505,20 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public void halted(String why) {
-            LOG.log(ERROR, () -> "manager halted reason=" + why);
+        public void halted(String reason) {
+            LOG.log(ERROR, () -> "manager halted reason=" + reason);
             whenStarted(() -> {
                 halt = Optional.of(new Halt(
-                        Halt.Cause.FULL_DISK, why, consensus().members().size() <= 1));
+                        Halt.Cause.FULL_DISK, reason, consensus().members().size() <= 1));
                 leadership.signal();
                 endings.halted().run();
             });
         }
 
         @Override
-        public void failed(String why) {
-            LOG.log(ERROR, () -> "log failed reason=" + why);
-            endings.broken().accept(why);
+        public void failed(String reason) {
+            LOG.log(ERROR, () -> "log failed reason=" + reason);
+            endings.broken().accept(reason);
         }
     }
 }

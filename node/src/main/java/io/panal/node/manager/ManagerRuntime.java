@@ -26,9 +26,9 @@ import io.panal.core.health.Observation;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.member.SessionAdmission;
 import io.panal.core.model.Guest;
@@ -128,7 +128,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Stopwatch uptime = Stopwatch.started();
     private final SecureRandom random = new SecureRandom();
     private final AtomicLong requests = new AtomicLong();
-    private final Map<Long, ArrayBlockingQueue<Answer>> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, ArrayBlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
     private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
     private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
     private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
@@ -239,7 +239,7 @@ public final class ManagerRuntime implements AutoCloseable {
             return new ChangeResult.NotLeader(Optional.empty());
         }
         if (!state.view().nodes().find(node).flatMap(Node::managerAddress).equals(Optional.of(joiner.address()))
-                && !(ask(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Answer.Done)) {
+                && !(ask(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Response.Done)) {
             return new ChangeResult.Failed("the leader could not store its address");
         }
         Predicate<View> votes = view -> view.nodes()
@@ -250,7 +250,7 @@ public final class ManagerRuntime implements AutoCloseable {
         return loop.offer(new ManagerEvent.MemberOffered(node, joiner.id(), newestKey), 0, VOTE_TIMEOUT)
                         && state.await(votes, VOTE_TIMEOUT)
                 ? new ChangeResult.Done()
-                : new ChangeResult.Failed(members.whyNotAdded(joiner));
+                : new ChangeResult.Failed(members.reasonNotAdded(joiner));
     }
 
     /// @param ago how long ago the kernels of other nodes' hosts answered
@@ -259,25 +259,26 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
-    Answer ask(Command command, Duration timeout) throws InterruptedException {
+    Response ask(Command command, Duration timeout) throws InterruptedException {
         Optional<String> full = log.shortage();
         if (full.isPresent()) {
-            return new Answer.Unavailable(full.get());
+            return new Response.Unavailable(full.get());
         }
         long request = requests.incrementAndGet();
-        ArrayBlockingQueue<Answer> answer = new ArrayBlockingQueue<>(1);
-        waiting.put(request, answer);
+        ArrayBlockingQueue<Response> response = new ArrayBlockingQueue<>(1);
+        waiting.put(request, response);
         try {
             Deadline end = Deadline.after(timeout);
             Optional<Id<Node>> demoted = demotedBy(command, state.view());
             if (demoted.isPresent() && members.isNeeded(demoted.get())) {
-                return isLeading() ? Answers.LOSS_OF_QUORUM : Answers.NO_LEADER;
+                return isLeading() ? Responses.LOSS_OF_QUORUM : Responses.NO_LEADER;
             }
             if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
-                return new Answer.Unavailable(OVERLOADED);
+                return new Response.Unavailable(OVERLOADED);
             }
-            Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
-            return given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
+            Optional<Response> given =
+                    Optional.ofNullable(response.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
+            return given.orElseGet(() -> new Response.Unavailable("context deadline exceeded"));
         } finally {
             waiting.remove(request);
         }
@@ -507,8 +508,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 request.address(),
                 request.disablesIpv6());
         try {
-            Answer answer = ask(command, TIMEOUT);
-            from.send(Codec.BINARY.write(response(request.guest(), answer)));
+            Response response = ask(command, TIMEOUT);
+            from.send(Codec.BINARY.write(response(request.guest(), response)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -517,34 +518,34 @@ public final class ManagerRuntime implements AutoCloseable {
     /// The request is repeated while the orders contain the attachments, so the answer is not needed.
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
-            Answer answer = ask(new Command.DropGuests(node, guests), TIMEOUT);
-            LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, answer));
+            Response response = ask(new Command.DropGuests(node, guests), TIMEOUT);
+            LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, response));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static Downward.Hosted response(Id<Guest> guest, Answer answer) {
-        return switch (answer) {
-            case Answer.Done _ -> new Downward.Hosted(guest, 200, "");
-            case Answer.Missing(String why) -> new Downward.Hosted(guest, 404, why);
-            case Answer.Conflict(String why) -> new Downward.Hosted(guest, 409, why);
-            case Answer.NameTaken(String why) -> new Downward.Hosted(guest, 409, why);
-            case Answer.Denied(String why) -> new Downward.Hosted(guest, 403, why);
-            case Answer.Refused(String why) -> new Downward.Hosted(guest, 400, why);
-            case Answer.OutOfSequence(String why) -> new Downward.Hosted(guest, 500, why);
-            case Answer.Unsupported(String why) -> new Downward.Hosted(guest, 501, why);
-            case Answer.Unavailable(String why) -> new Downward.Hosted(guest, 500, why);
+    private static Downward.Hosted response(Id<Guest> guest, Response response) {
+        return switch (response) {
+            case Response.Done _ -> new Downward.Hosted(guest, 200, "");
+            case Response.Missing(String reason) -> new Downward.Hosted(guest, 404, reason);
+            case Response.Conflict(String reason) -> new Downward.Hosted(guest, 409, reason);
+            case Response.NameTaken(String reason) -> new Downward.Hosted(guest, 409, reason);
+            case Response.Denied(String reason) -> new Downward.Hosted(guest, 403, reason);
+            case Response.Refused(String reason) -> new Downward.Hosted(guest, 400, reason);
+            case Response.OutOfSequence(String reason) -> new Downward.Hosted(guest, 500, reason);
+            case Response.Unsupported(String reason) -> new Downward.Hosted(guest, 501, reason);
+            case Response.Unavailable(String reason) -> new Downward.Hosted(guest, 500, reason);
         };
     }
 
     private void carryOutAndRelease(NodeSession from, Command command) {
         try {
-            Answer answer = ask(command, TIMEOUT);
-            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + answer);
+            Response response = ask(command, TIMEOUT);
+            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + response);
             // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
             if (command instanceof Command.FarewellNode(Id<Node> gone)
-                    && !(answer instanceof Answer.Done
+                    && !(response instanceof Response.Done
                             && state.await(view -> !isLeaving(gone, view), TIMEOUT)
                             && isDownAfter(command, gone))) {
                 return;
@@ -558,7 +559,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// A greeting or report in the same turn makes the node ready again.
     private boolean isDownAfter(Command farewell, Id<Node> node) throws InterruptedException {
         return state.view().nodes().find(node).stream().allMatch(Node::isDown)
-                || ask(farewell, TIMEOUT) instanceof Answer.Done;
+                || ask(farewell, TIMEOUT) instanceof Response.Done;
     }
 
     static boolean isLeaving(Id<Node> node, View view) {
@@ -610,12 +611,12 @@ public final class ManagerRuntime implements AutoCloseable {
                     loop.tell(proposed(batch, outcome));
                 });
             }
-            case ManagerEffect.Reply(long request, Answer answer) -> {
-                ArrayBlockingQueue<Answer> asker = waiting.get(request);
+            case ManagerEffect.Reply(long request, Response response) -> {
+                ArrayBlockingQueue<Response> asker = waiting.get(request);
                 if (asker != null) {
-                    boolean _ = asker.offer(answer);
-                } else if (!(answer instanceof Answer.Done)) {
-                    nodeLog.log(WARNING, "internal request refused", () -> "answer=" + answer);
+                    boolean _ = asker.offer(response);
+                } else if (!(response instanceof Response.Done)) {
+                    nodeLog.log(WARNING, "internal request refused", () -> "answer=" + response);
                 }
             }
             case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
@@ -624,10 +625,10 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
                 }
             }
-            case ManagerEffect.EndSession(Id<Node> _, String session, String why) -> {
+            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) -> {
                 SessionOrders recipient = sessions.get(session);
                 if (recipient != null) {
-                    recipient.node().close(why);
+                    recipient.node().close(reason);
                 }
             }
             case ManagerEffect.Measured(var services) -> loads = services;
@@ -640,8 +641,8 @@ public final class ManagerRuntime implements AutoCloseable {
             case Submission.Committed _ -> new ManagerEvent.Committed(batch, state.view());
             case Submission.NotLeader _ -> new ManagerEvent.Abandoned(batch, NOT_LEADER);
             case Submission.TooLarge _ -> new ManagerEvent.TooLarge(batch);
-            case Submission.Busy(String why) -> new ManagerEvent.Abandoned(batch, why);
-            case Submission.Unknown(String why) -> new ManagerEvent.Abandoned(batch, why);
+            case Submission.Busy(String reason) -> new ManagerEvent.Abandoned(batch, reason);
+            case Submission.Unknown(String reason) -> new ManagerEvent.Abandoned(batch, reason);
         };
     }
 

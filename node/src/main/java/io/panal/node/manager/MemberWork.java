@@ -62,17 +62,17 @@ final class MemberWork {
         return present;
     }
 
-    String whyNotAdded(Member joiner) {
+    String reasonNotAdded(Member joiner) {
         return failures.getOrDefault(
                 joiner.nodeId(), "the leader is still sending the log, or changing another manager");
     }
 
     /// Blocks, and always answers the actor, which begins nothing else before.
     void perform(ManagerEffect.OfMembers order) {
-        ManagerEvent answer = new ManagerEvent.ChangeEnded(false);
+        ManagerEvent response = new ManagerEvent.ChangeEnded(false);
         try {
             Consensus consensus = log.get().orElseThrow();
-            answer = switch (order) {
+            response = switch (order) {
                 case ManagerEffect.CallRoll(List<Id<Node>> members) -> new ManagerEvent.RollCalled(callRoll(members));
                 case ManagerEffect.AddMember(String member, String address, int key) ->
                     ended(order, add(consensus, new Member(member, address), key));
@@ -83,7 +83,7 @@ final class MemberWork {
             Thread.currentThread().interrupt();
         } finally {
             Voters _ = observe();
-            actor.accept(answer);
+            actor.accept(response);
         }
     }
 
@@ -99,7 +99,8 @@ final class MemberWork {
             return new ChangeResult.Failed(String.valueOf(closed.getMessage()));
         }
         ChangeResult result = consensus.addMember(joiner, key);
-        failures.compute(joiner.nodeId(), (_, _) -> result instanceof ChangeResult.Failed(String why) ? why : null);
+        failures.compute(
+                joiner.nodeId(), (_, _) -> result instanceof ChangeResult.Failed(String reason) ? reason : null);
         return result;
     }
 

@@ -145,8 +145,8 @@ public final class StreamRelays {
         }
 
         @Override
-        public void abort(String why) {
-            stream.abort(why);
+        public void abort(String reason) {
+            stream.abort(reason);
             done.countDown();
         }
 

@@ -59,12 +59,12 @@ final class RegistryPort implements AutoCloseable {
     }
 
     /// Answers the first request with an error in the registry's format.
-    private static void refuse(Socket client, String why) throws IOException {
-        LOG.log(WARNING, () -> "cannot reach the registry reason=" + why);
+    private static void refuse(Socket client, String reason) throws IOException {
+        LOG.log(WARNING, () -> "cannot reach the registry reason=" + reason);
         client.setSoTimeout(TIMEOUT_MILLIS);
         readHead(client.getInputStream());
         byte[] body = Codec.JSON.write(
-                Map.of("errors", List.of(Map.of("code", "UNAVAILABLE", "message", why, "detail", ""))));
+                Map.of("errors", List.of(Map.of("code", "UNAVAILABLE", "message", reason, "detail", ""))));
         String head = """
                 HTTP/1.1 503 Service Unavailable\r
                 Content-Type: application/json\r

@@ -212,11 +212,11 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
             }
             return "";
         } catch (IOException failed) {
-            String why = String.valueOf(failed.getMessage());
-            if (!why.equals(result.problem())) {
-                LOG.log(WARNING, () -> "could not open the registry reason=" + why);
+            String reason = String.valueOf(failed.getMessage());
+            if (!reason.equals(result.problem())) {
+                LOG.log(WARNING, () -> "could not open the registry reason=" + reason);
             }
-            return why;
+            return reason;
         }
     }
 
@@ -269,11 +269,11 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// Waits until the state matches.
     ///
     /// @return the matching state, or the present one after the time limit
-    public Status await(Predicate<Status> wanted, Duration timeout) throws InterruptedException {
+    public Status await(Predicate<Status> matches, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         lock.lockInterruptibly();
         try {
-            while (!wanted.test(status(result)) && !deadline.isOver()) {
+            while (!matches.test(status(result)) && !deadline.isOver()) {
                 boolean _ = changed.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
             }
             return status(result);

@@ -107,7 +107,7 @@ final class PieceServer implements AutoCloseable {
                 NodeName peer = SharingProtocol.peer(connection);
                 stranger.close();
                 try (Budget.Share share = nodes.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
-                    answer(socket, peer, share, taken);
+                    respond(socket, peer, share, taken);
                 }
             }
         } catch (IOException gone) {
@@ -120,7 +120,7 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void answer(Socket socket, NodeName peer, Budget.Share share, AtomicLong taken)
+    private void respond(Socket socket, NodeName peer, Budget.Share share, AtomicLong taken)
             throws IOException, InterruptedException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         SharingProtocol.Question question = SharingProtocol.Question.read(new DataInputStream(socket.getInputStream()));
@@ -153,16 +153,16 @@ final class PieceServer implements AutoCloseable {
         // Without an answer, the other node tries again: this daemon is starting or ending.
         SharedImages.Volumes keeper =
                 volumes.get().orElseThrow(() -> new IOException("this node keeps no volumes now"));
-        SharedImages.VolumeAnswer answer;
+        SharedImages.VolumeResponse response;
         try {
-            answer = keeper.answer(peer, request);
+            response = keeper.respond(peer, request);
         } catch (IOException refused) {
             SharingProtocol.refuse(out, String.valueOf(refused.getMessage()));
             return;
         }
         SharingProtocol.writeLength(out, 0);
         out.flush();
-        answer.send(client);
+        response.send(client);
     }
 
     private static void permitPush(Socket client, DataOutputStream out, RegistryServer here) throws IOException {

@@ -53,7 +53,7 @@ public final class SharedImages implements AutoCloseable {
     private long session;
     private long sessions;
     private long requests;
-    private final Map<Long, LeaderWord.Reply> answers = new HashMap<>();
+    private final Map<Long, LeaderWord.Reply> responses = new HashMap<>();
     private final Set<Long> asked = new TreeSet<>();
     private volatile Optional<Registry> registry = Optional.empty();
     private volatile Optional<Volumes> volumes = Optional.empty();
@@ -83,11 +83,11 @@ public final class SharedImages implements AutoCloseable {
     /// Decides whether another node gets a volume of this one.
     public interface Volumes {
         /// @throws IOException if it does not, with the reason for the user
-        VolumeAnswer answer(Id<Node> peer, String request) throws IOException, InterruptedException;
+        VolumeResponse respond(Id<Node> peer, String request) throws IOException, InterruptedException;
     }
 
     /// Sends a volume.
-    public interface VolumeAnswer {
+    public interface VolumeResponse {
         void send(Socket to) throws IOException, InterruptedException;
     }
 
@@ -95,8 +95,8 @@ public final class SharedImages implements AutoCloseable {
     public static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        RefusedException(String why) {
-            super(why);
+        RefusedException(String reason) {
+            super(reason);
         }
     }
 
@@ -242,7 +242,7 @@ public final class SharedImages implements AutoCloseable {
             case LeaderWord.Reply reply ->
                 change(() -> {
                     if (asked.contains(reply.request())) {
-                        answers.put(reply.request(), reply);
+                        responses.put(reply.request(), reply);
                     }
                 });
             case LeaderWord.Admits admits ->
@@ -288,12 +288,12 @@ public final class SharedImages implements AutoCloseable {
         Set<String> needed = new HashSet<>();
         for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
             List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE));
-            Optional<LeaderWord.Needs> answer =
+            Optional<LeaderWord.Needs> response =
                     ask(LeaderWord.Needs.class, request -> new NodeWord.Spares(request, some));
-            if (answer.isEmpty()) {
+            if (response.isEmpty()) {
                 return Set.copyOf(keys);
             }
-            needed.addAll(answer.get().keys());
+            needed.addAll(response.get().keys());
         }
         return needed;
     }
@@ -343,9 +343,9 @@ public final class SharedImages implements AutoCloseable {
                     continue;
                 }
                 long request = ++requests;
-                Optional<LeaderWord.Reply> answer = answer(request, question.apply(request), membership.get());
-                if (answer.isPresent()) {
-                    return answer.map(kind::cast);
+                Optional<LeaderWord.Reply> response = response(request, question.apply(request), membership.get());
+                if (response.isPresent()) {
+                    return response.map(kind::cast);
                 }
                 found = Deadline.after(LEADERLESS);
             }
@@ -356,22 +356,22 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// @return empty if the session ended first
-    private Optional<LeaderWord.Reply> answer(long request, NodeWord question, Membership now)
+    private Optional<LeaderWord.Reply> response(long request, NodeWord question, Membership now)
             throws InterruptedException {
         long current = session;
         asked.add(request);
         try {
             now.leader().send(question);
-            while (session == current && !answers.containsKey(request)) {
+            while (session == current && !responses.containsKey(request)) {
                 changed.await();
             }
-            return Optional.ofNullable(answers.remove(request));
+            return Optional.ofNullable(responses.remove(request));
         } catch (InterruptedException stopped) {
             now.leader().send(new NodeWord.Ends(request));
             throw stopped;
         } finally {
             asked.remove(request);
-            answers.remove(request);
+            responses.remove(request);
         }
     }
 

@@ -81,8 +81,8 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     private Manifest borrowed(LeaderWord.Lender lender, String selector) throws IOException {
         try (InputStream in = sharing.openPiece(lender, new SharingProtocol.Question(selector, 0))) {
             byte[] bytes = in.readNBytes(Manifest.LARGEST_BYTES + 1);
-            Digest wanted = digest(selector);
-            if (!wanted.matches(wanted.hasher().digest(bytes))) {
+            Digest requested = digest(selector);
+            if (!requested.matches(requested.hasher().digest(bytes))) {
                 throw RegistryException.refused("manifest verification failed for digest " + selector);
             }
             return Manifest.parse(bytes, "");
@@ -153,7 +153,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     /// After a failure, tries another node at once; if the registry fails too, the failed nodes get one more
     /// chance.
     @Override
-    public Optional<Duration> again(Descriptor blob, int failures, IOException why) {
+    public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
         String piece = blob.digest().toString();
         Optional<Id<Node>> lender =
                 ended(piece).flatMap(LeaderWord.Source::lender).map(LeaderWord.Lender::node);
@@ -164,11 +164,11 @@ public final class SharedOrigin implements Origin, AutoCloseable {
             LOG.log(
                     INFO,
                     () -> "could not fetch part of an image node=%s piece=%s reason=%s"
-                            .formatted(lender.get(), piece, why.getMessage()));
+                            .formatted(lender.get(), piece, reason.getMessage()));
             boolean _ = failed.computeIfAbsent(piece, _ -> new TreeSet<>()).add(lender.get());
             return Optional.of(Duration.ZERO);
         }
-        Optional<Duration> pause = registry.again(blob, failures, why);
+        Optional<Duration> pause = registry.again(blob, failures, reason);
         return pause.isEmpty() && failed.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
     }
 

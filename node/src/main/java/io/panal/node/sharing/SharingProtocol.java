@@ -22,7 +22,7 @@ final class SharingProtocol {
 
     private static final int GIVEN = 0;
     private static final int REFUSED = 1;
-    private static final int ANSWER_MILLIS = 10_000;
+    private static final int RESPONSE_MILLIS = 10_000;
 
     private SharingProtocol() {}
 
@@ -55,7 +55,7 @@ final class SharingProtocol {
     ///
     /// @return the bearer token for the push
     static String announce(Socket keeper, OwnRegistry.Push push) throws IOException {
-        keeper.setSoTimeout(ANSWER_MILLIS);
+        keeper.setSoTimeout(RESPONSE_MILLIS);
         DataOutputStream out = new DataOutputStream(keeper.getOutputStream());
         out.writeUTF(push.path());
         out.writeUTF(push.tag());
@@ -73,20 +73,20 @@ final class SharingProtocol {
         out.writeLong(bytes);
     }
 
-    static void refuse(DataOutputStream out, String why) throws IOException {
+    static void refuse(DataOutputStream out, String reason) throws IOException {
         out.writeByte(REFUSED);
-        out.writeUTF(why);
+        out.writeUTF(reason);
         out.flush();
     }
 
     /// @return number of bytes that follow
     static long readLength(DataInputStream in) throws IOException {
-        int answer = in.read();
-        if (answer < 0) {
+        int response = in.read();
+        if (response < 0) {
             throw new EOFException(
                     "the other node gave no answer: it is restarting, or refuses this node's certificate");
         }
-        if (answer != GIVEN) {
+        if (response != GIVEN) {
             // The reason goes to the log, and the other node may be compromised.
             throw new SharedImages.RefusedException(
                     "%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));

@@ -123,7 +123,7 @@ final class ActiveMembership implements AutoCloseable {
                 Consensus.erase(files.damagedLog());
                 Consensus.erase(files.log());
             }
-            case KEEP_FORMER_LOG -> keepFormerLog();
+            case KEEP_FORMER_LOG -> keepPreviousLog();
             case KEEP_DAMAGED_LOG -> Consensus.moveAway(files.log(), files.damagedLog());
             case REPLACE_LOG -> {
                 // A leader introduces a manager only after a majority has confirmed it, here without this member.
@@ -243,19 +243,19 @@ final class ActiveMembership implements AutoCloseable {
         host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 
-    private void keepFormerLog() throws IOException {
+    private void keepPreviousLog() throws IOException {
         LeaderContact.Heard heard = contact.heard();
         store(details.roleChanged(false));
         Consensus.putAside(
                 files.log(),
-                files.formerLog(),
+                files.previousLog(),
                 Math.max(
                         heard.generation(),
                         heard.orders().map(Membership.Orders::generation).orElse(0L)));
         LOG.log(
                 WARNING,
                 "another manager restarted the swarm with --force-new-cluster; this node is a worker now. Its former log is kept in "
-                        + files.formerLog()
+                        + files.previousLog()
                         + "; to restore the swarm from that log, run docker swarm init --force-new-cluster");
     }
 

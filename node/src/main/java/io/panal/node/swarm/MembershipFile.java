@@ -62,8 +62,8 @@ public record MembershipFile(Path path) {
                         .roleChanged(manager);
             }
             String dataPath = NodeAddresses.dataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
-            String formerPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
-            String advertised = advertiseAddress.replaceFirst(formerPort + "$", ":" + listen.port());
+            String previousPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
+            String advertised = advertiseAddress.replaceFirst(previousPort + "$", ":" + listen.port());
             return new Details(
                     clusterId,
                     nodeId,

@@ -2,7 +2,7 @@ package io.panal.node.swarm;
 
 import io.panal.consensus.identity.NodeRole;
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Next.Wait;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Membership;
@@ -32,7 +32,7 @@ final class MembershipInfo {
                         false,
                         new Standing.Locked().refusal().orElseThrow(),
                         List.of());
-            case State.Unusable(String why) -> new Swarm.Membership("", "", "error", false, why, List.of());
+            case State.Unusable(String reason) -> new Swarm.Membership("", "", "error", false, reason, List.of());
             case State.Inside(ActiveMembership active) -> inside(active, membership.status());
         };
     }
@@ -51,12 +51,12 @@ final class MembershipInfo {
         Optional<ManagerRole> manager = now.manager();
         Optional<String> error = manager.flatMap(ManagerRole::halt)
                 .filter(halt -> halt.cause() != Halt.Cause.FULL_DISK)
-                .map(Halt::why);
+                .map(Halt::reason);
         if (status.next() == Wait.TOKEN) {
-            error = Optional.of(error.map(why -> why + " Also, ").orElse("") + status.problem());
+            error = Optional.of(error.map(reason -> reason + " Also, ").orElse("") + status.problem());
         }
         String trouble = manager.filter(role -> role.leader().isEmpty())
-                .map(role -> role.halted().orElse(Answers.NO_LEADER.why()))
+                .map(role -> role.halted().orElse(Responses.NO_LEADER.why()))
                 .orElse("");
         List<Swarm.Peer> peers = manager.stream()
                 .flatMap(role -> role.view().enlistedManagers().stream())

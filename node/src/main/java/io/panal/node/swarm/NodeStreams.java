@@ -24,16 +24,16 @@ public record NodeStreams(
     @Override
     public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         switch (kind) {
-            case SwarmLogs.KIND -> SwarmLogs.answer(containers, request, stream);
-            case SwarmNetworks.KIND -> SwarmNetworks.answer(dataplane, request, stream);
-            case SwarmEngines.KIND -> SwarmEngines.answer(engine, stream);
+            case SwarmLogs.KIND -> SwarmLogs.respond(containers, request, stream);
+            case SwarmNetworks.KIND -> SwarmNetworks.respond(dataplane, request, stream);
+            case SwarmEngines.KIND -> SwarmEngines.respond(engine, stream);
             case VolumeInquiries.KIND -> {
-                stream.send(
-                        Codec.BINARY.write(volumes.answer(Codec.BINARY.read(request, VolumeInquiries.Question.class))));
+                stream.send(Codec.BINARY.write(
+                        volumes.respond(Codec.BINARY.read(request, VolumeInquiries.Question.class))));
                 stream.end();
             }
-            case SwarmUsages.KIND -> SwarmUsages.answer(usage, request, stream);
-            case SwarmProxies.KIND -> SwarmProxies.answer(proxy, request, stream);
+            case SwarmUsages.KIND -> SwarmUsages.respond(usage, request, stream);
+            case SwarmProxies.KIND -> SwarmProxies.respond(proxy, request, stream);
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

@@ -47,7 +47,7 @@ record OwnEngineStream(SocketChannel socket) implements ByteStream {
     }
 
     @Override
-    public void abort(String why) {
+    public void abort(String reason) {
         close();
     }
 

@@ -3,8 +3,8 @@ package io.panal.node.swarm;
 import io.panal.core.api.InitSettings;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -44,7 +44,7 @@ public interface Swarm extends Gate.State {
     Optional<View> copy();
 
     /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.
-    Answer submit(Command command) throws IOException;
+    Response submit(Command command) throws IOException;
 
     /// The swarm's part of `docker info`; answers even without a quorum.
     Membership membership();
@@ -65,7 +65,7 @@ public interface Swarm extends Gate.State {
     }
 
     /// Asks a node about a volume. Call it only on a manager.
-    default VolumeInquiries.Answer askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
+    default VolumeInquiries.Response askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
         throw new IOException("this node cannot ask node " + node);
     }

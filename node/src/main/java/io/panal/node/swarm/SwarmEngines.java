@@ -37,7 +37,7 @@ public final class SwarmEngines implements NodeEngines {
     }
 
     /// Serves a manager: connects its stream to the socket until the engine closes the connection.
-    static void answer(Path socket, ByteStream stream) throws IOException, InterruptedException {
+    static void respond(Path socket, ByteStream stream) throws IOException, InterruptedException {
         try (SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             var probes = new Probes(stream);
             Thread requests =

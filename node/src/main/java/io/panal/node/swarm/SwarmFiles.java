@@ -38,7 +38,7 @@ record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certific
     }
 
     /// The log of a manager that `--force-new-cluster` has left out.
-    Path formerLog() {
+    Path previousLog() {
         return directory.resolve("raft-former");
     }
 
@@ -104,7 +104,7 @@ record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certific
 
     /// All but the intent.
     void delete() throws IOException {
-        for (Path log : List.of(log(), formerLog(), damagedLog())) {
+        for (Path log : List.of(log(), previousLog(), damagedLog())) {
             Consensus.erase(log);
         }
         file("seat").remove();

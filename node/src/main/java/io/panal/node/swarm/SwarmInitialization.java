@@ -8,8 +8,8 @@ import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Consensus;
 import io.panal.core.api.InitSettings;
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.member.Intent;
 import io.panal.core.member.Next.Step;
 import io.panal.core.member.NodeFacts;
@@ -105,7 +105,7 @@ public final class SwarmInitialization {
         Optional<Halt> halt =
                 node.manager().flatMap(ManagerRole::halt).filter(stop -> stop.cause() != Halt.Cause.OTHER);
         if (halt.isPresent()) {
-            throw new HttpRefusal(503, halt.get().why());
+            throw new HttpRefusal(503, halt.get().reason());
         }
         if (node.manager()
                 .filter(role -> role.condition() == NodeFacts.Member.UNLISTED
@@ -116,7 +116,7 @@ public final class SwarmInitialization {
         }
         Details details = node.details().readdressed(order.addresses());
         if (node.manager().isEmpty()
-                && !Consensus.bringBack(node.settings(), membership.files().formerLog())) {
+                && !Consensus.bringBack(node.settings(), membership.files().previousLog())) {
             throw new HttpRefusal(503, new Standing.Worker().refusal().orElseThrow());
         }
         node.store(details);
@@ -153,13 +153,13 @@ public final class SwarmInitialization {
     }
 
     private static void submit(ManagerRole manager, Command command) throws HttpRefusal, InterruptedException {
-        Answer answer = manager.submit(command, TIMEOUT);
-        if (!(answer instanceof Answer.Done)) {
+        Response response = manager.submit(command, TIMEOUT);
+        if (!(response instanceof Response.Done)) {
             throw new HttpRefusal(
                     500,
-                    answer instanceof Answer.Unavailable(String why)
-                            ? why + ". If the host or its disk is very busy, try again"
-                            : answer.toString());
+                    response instanceof Response.Unavailable(String reason)
+                            ? reason + ". If the host or its disk is very busy, try again"
+                            : response.toString());
         }
     }
 

@@ -41,7 +41,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                 && membership.await(
                         status -> status.isSettled() || membership.inside().isEmpty(), TIMEOUT);
         if (!isIn || membership.inside().isEmpty()) {
-            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String why) ? why : LATE);
+            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String reason) ? reason : LATE);
         }
     }
 
@@ -108,14 +108,14 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                                 membership.host().options().get())
                         .roleChanged(node.details().manager())
                 : node.details().managersChanged(remotes());
-        Joined answer = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
-        if (answer instanceof Joined.Unanswered(String why, boolean _)) {
+        Joined response = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
+        if (response instanceof Joined.Unanswered(String reason, boolean _)) {
             throw new HttpRefusal(
                     503,
                     "%s gave this node no usable certificate: %s. Check the address, and the clocks of both hosts"
-                            .formatted(remote, why));
+                            .formatted(remote, reason));
         }
-        Credentials given = granted(remote, answer).orElseThrow();
+        Credentials given = granted(remote, response).orElseThrow();
         if (!given.name().nodeId().equals(node.details().nodeId())) {
             throw new HttpRefusal(501, "the leader cannot take a node back as itself: upgrade it first");
         }
@@ -145,11 +145,11 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     }
 
     /// @return empty if the manager has not decided
-    private Optional<Credentials> granted(String address, Joined answer) throws HttpRefusal {
-        return switch (answer) {
+    private Optional<Credentials> granted(String address, Joined response) throws HttpRefusal {
+        return switch (response) {
             case Joined.Admitted(Credentials credentials) -> Optional.of(credentials);
-            case Joined.Refused(String why) ->
-                throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);
+            case Joined.Refused(String reason) ->
+                throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + reason);
             case Joined.OtherSwarm _ ->
                 throw new HttpRefusal(500, "remote CA does not match fingerprint. Expected: " + token().fingerprint());
             case Joined.OtherProgram _ ->
@@ -157,8 +157,8 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                         400,
                         "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as \"Migrate from Docker Swarm\" in the manual describes"
                                 .formatted(address));
-            case Joined.Unanswered(String why, boolean isPortClosed) -> {
-                LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, why));
+            case Joined.Unanswered(String reason, boolean isPortClosed) -> {
+                LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, reason));
                 if (isPortClosed) {
                     throw new HttpRefusal(
                             503,

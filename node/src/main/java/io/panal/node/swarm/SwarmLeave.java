@@ -60,7 +60,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
             case State.Outside _ -> throw new HttpRefusal(503, "This node is not part of a swarm");
             case State.Joining _ -> Optional.empty();
             case State.Locked _ -> Optional.of(LOCKED);
-            case State.Unusable(String why) -> Optional.of(why);
+            case State.Unusable(String reason) -> Optional.of(reason);
             case State.Inside _
             when membership.status().next() == Wait.IDENTITY ->
                 Optional.of(membership.status().problem());

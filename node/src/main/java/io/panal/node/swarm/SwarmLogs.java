@@ -45,7 +45,7 @@ public final class SwarmLogs implements TaskLogs {
 
     /// @param container id of the container whose log is read
     /// @param takesPacks always true; a node of 0.2.0 reads it
-    record Wanted(String container, LogQuery query, boolean takesPacks) {}
+    record Request(String container, LogQuery query, boolean takesPacks) {}
 
     public SwarmLogs(SwarmNode swarm, Containers containers) {
         this.swarm = swarm;
@@ -60,10 +60,10 @@ public final class SwarmLogs implements TaskLogs {
         }
         Id<Node> node = task.nodeId().get();
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            read(containers, new Wanted(container.get(), query, true), receiver);
+            read(containers, new Request(container.get(), query, true), receiver);
             return;
         }
-        byte[] request = Codec.BINARY.write(new Wanted(container.get(), query, true));
+        byte[] request = Codec.BINARY.write(new Request(container.get(), query, true));
         try (ByteStream stream = swarm.open(node, KIND, request)) {
             for (Optional<byte[]> line = stream.receive(); line.isPresent(); line = stream.receive()) {
                 unpack(ByteBuffer.wrap(line.get()), receiver);
@@ -73,19 +73,19 @@ public final class SwarmLogs implements TaskLogs {
     }
 
     /// A task has a container before it starts, and whoever follows its service wants its lines too.
-    private static void read(Containers containers, Wanted wanted, LogReceiver receiver)
+    private static void read(Containers containers, Request request, LogReceiver receiver)
             throws IOException, InterruptedException {
-        Optional<Container> container = containers.find(wanted.container());
-        while (wanted.query().follow()
+        Optional<Container> container = containers.find(request.container());
+        while (request.query().follow()
                 && container
                         .filter(found -> found.state() instanceof ContainerState.Created)
                         .isPresent()) {
             Thread.sleep(LOOK_AGAIN);
-            container = containers.find(wanted.container());
+            container = containers.find(request.container());
         }
         if (container.isPresent()) {
             receiver.attributes(container.get().plan().host().log().details());
-            containers.logs(wanted.container(), wanted.query(), receiver);
+            containers.logs(request.container(), request.query(), receiver);
         }
     }
 
@@ -121,15 +121,15 @@ public final class SwarmLogs implements TaskLogs {
     }
 
     /// Serves a manager that reads a log of this host.
-    static void answer(Containers containers, byte[] request, ByteStream stream)
+    static void respond(Containers containers, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
-        Wanted wanted = Codec.BINARY.read(request, Wanted.class);
+        Request requested = Codec.BINARY.read(request, Request.class);
         Thread reader = Thread.currentThread();
         // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
         Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
         try {
             Sender sender = new Sender(stream);
-            read(containers, wanted, sender);
+            read(containers, requested, sender);
             sender.pause();
         } finally {
             watch.interrupt();

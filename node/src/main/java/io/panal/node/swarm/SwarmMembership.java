@@ -54,8 +54,8 @@ final class SwarmMembership implements AutoCloseable {
 
         record Locked(Details details) implements State {}
 
-        /// @param why sentences for a user
-        record Unusable(String why) implements State {}
+        /// @param reason sentences for a user
+        record Unusable(String reason) implements State {}
 
         record Inside(ActiveMembership active) implements State {}
     }
@@ -151,7 +151,7 @@ final class SwarmMembership implements AutoCloseable {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
         call(() -> {
             Work entering = beginning.begin();
-            answer(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
+            respond(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
             request = Optional.of(new Request(entering, outcome));
         });
         var given = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
@@ -161,7 +161,7 @@ final class SwarmMembership implements AutoCloseable {
         return given.isPresent();
     }
 
-    private void answer(Optional<IOException> failure) {
+    private void respond(Optional<IOException> failure) {
         request.ifPresent(waiting -> waiting.outcome().add(failure));
         request = Optional.empty();
     }
@@ -193,7 +193,7 @@ final class SwarmMembership implements AutoCloseable {
         try {
             status = observe();
             if (intent.kind() == Intent.NONE) {
-                answer(Optional.empty());
+                respond(Optional.empty());
             }
             looked.signal();
             if (status.next() instanceof Step step) {
@@ -254,7 +254,7 @@ final class SwarmMembership implements AutoCloseable {
                     abandon();
                 }
             } finally {
-                answer(Optional.of(
+                respond(Optional.of(
                         failed instanceof HttpRefusal refusal
                                 ? refusal
                                 : new HttpRefusal(500, String.valueOf(failed.getMessage()))));
@@ -364,19 +364,19 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     void become(State next) {
-        Optional<ActiveMembership> former = inside();
+        Optional<ActiveMembership> previous = inside();
         state = next;
         status = new Status(Optional.empty(), Step.ENTER, "");
         pauses.clear();
-        former.ifPresent(ActiveMembership::close);
-        if (next instanceof State.Unusable(String why)) {
-            LOG.log(ERROR, () -> "not in the swarm reason=" + why);
+        previous.ifPresent(ActiveMembership::close);
+        if (next instanceof State.Unusable(String reason)) {
+            LOG.log(ERROR, () -> "not in the swarm reason=" + reason);
         }
     }
 
     void refuseIfJoined() throws HttpRefusal {
-        if (state instanceof State.Unusable(String why)) {
-            throw new HttpRefusal(503, why);
+        if (state instanceof State.Unusable(String reason)) {
+            throw new HttpRefusal(503, reason);
         }
         if (!(state instanceof State.Outside) || request.isPresent()) {
             throw new HttpRefusal(

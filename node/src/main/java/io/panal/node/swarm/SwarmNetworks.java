@@ -23,8 +23,8 @@ public final class SwarmNetworks implements NodeNetworks {
 
     /// @param error why the networks could not be compared; empty if they were. A broken stream could not carry
     ///   a reason
-    record Answer(NetworkHealth health, String error) {
-        Answer {
+    record Response(NetworkHealth health, String error) {
+        Response {
             Objects.requireNonNull(health, "an answer needs a result");
             error = Printable.line(error);
         }
@@ -37,31 +37,31 @@ public final class SwarmNetworks implements NodeNetworks {
     @Override
     public NetworkHealth examine(Node node, boolean mending) throws IOException, InterruptedException {
         if (node.status().state() == Node.State.DOWN) {
-            String why = node.status().message();
-            throw new IOException("it is down" + (why.isEmpty() ? "" : ": " + why));
+            String reason = node.status().message();
+            throw new IOException("it is down" + (reason.isEmpty() ? "" : ": " + reason));
         }
         try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new Question(mending)))) {
-            Answer answer = NodeAnswers.receive(stream, Answer.class);
-            if (!answer.error().isEmpty()) {
-                throw new IOException(answer.error());
+            Response response = NodeResponses.receive(stream, Response.class);
+            if (!response.error().isEmpty()) {
+                throw new IOException(response.error());
             }
-            return answer.health();
+            return response.health();
         }
     }
 
     /// Serves a manager.
-    static void answer(Dataplane dataplane, byte[] request, ByteStream stream)
+    static void respond(Dataplane dataplane, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         Question question = Codec.BINARY.read(request, Question.class);
-        stream.send(Codec.BINARY.write(answer(dataplane, question.mending())));
+        stream.send(Codec.BINARY.write(respond(dataplane, question.mending())));
         stream.end();
     }
 
-    private static Answer answer(Dataplane dataplane, boolean mending) {
+    private static Response respond(Dataplane dataplane, boolean mending) {
         try {
-            return new Answer(new NetworkHealth(dataplane.examine(mending), dataplane.problems()), "");
+            return new Response(new NetworkHealth(dataplane.examine(mending), dataplane.problems()), "");
         } catch (IOException failed) {
-            return new Answer(new NetworkHealth(List.of(), List.of()), "not compared: " + failed.getMessage());
+            return new Response(new NetworkHealth(List.of(), List.of()), "not compared: " + failed.getMessage());
         }
     }
 }

@@ -12,9 +12,9 @@ import io.panal.core.agent.Upward;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Next;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -151,7 +151,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         return switch (membership.state()) {
             case State.Outside _, State.Joining _ -> new Standing.Outside();
             case State.Locked _ -> new Standing.Locked();
-            case State.Unusable(String why) -> new Standing.Unusable(why);
+            case State.Unusable(String reason) -> new Standing.Unusable(reason);
             case State.Inside(ActiveMembership now) ->
                 now.manager()
                         .<Standing>map(manager -> new Standing.Manager(now.nodeId(), manager.leader()))
@@ -209,7 +209,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         ManagerRole manager = requireManager();
         try {
             if (!manager.catchUp(READ_TIMEOUT)) {
-                throw new HttpRefusal(500, manager.halted().orElse(Answers.NO_LEADER.why()));
+                throw new HttpRefusal(500, manager.halted().orElse(Responses.NO_LEADER.why()));
             }
             return manager.view();
         } catch (InterruptedException _) {
@@ -240,7 +240,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public Answer submit(Command command) throws IOException {
+    public Response submit(Command command) throws IOException {
         try {
             return requireManager().submit(command, WRITE_TIMEOUT);
         } catch (InterruptedException _) {
@@ -265,7 +265,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         if (!(membership.state() instanceof State.Locked)) {
             throw standing()
                     .refusal()
-                    .map(why -> new HttpRefusal(503, why))
+                    .map(reason -> new HttpRefusal(503, reason))
                     .orElseGet(() -> new HttpRefusal(409, "swarm is not locked"));
         }
         EncryptionKey given =
@@ -339,10 +339,10 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public VolumeInquiries.Answer askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
+    public VolumeInquiries.Response askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
         try (ByteStream stream = open(node, VolumeInquiries.KIND, Codec.BINARY.write(question))) {
-            return NodeAnswers.receive(stream, VolumeInquiries.Answer.class);
+            return NodeResponses.receive(stream, VolumeInquiries.Response.class);
         }
     }
 

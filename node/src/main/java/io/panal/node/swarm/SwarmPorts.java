@@ -60,10 +60,10 @@ final class SwarmPorts {
     }
 
     /// Checks another address for a manager that may still listen at its former one.
-    static void requireUsable(String address, String former) throws HttpRefusal {
+    static void requireUsable(String address, String previous) throws HttpRefusal {
         NodeAddresses.HostPort next = NodeAddresses.split(address, NodeAddresses.MANAGER_PORT);
         try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(next.host(), former.endsWith(":" + next.port()) ? 0 : next.port()));
+            probe.bind(new InetSocketAddress(next.host(), previous.endsWith(":" + next.port()) ? 0 : next.port()));
         } catch (IOException failed) {
             throw new HttpRefusal(400, "cannot listen at %s: %s".formatted(next, failed.getMessage()));
         }

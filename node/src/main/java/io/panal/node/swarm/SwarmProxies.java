@@ -28,12 +28,12 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
             return report(local, requests);
         }
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new Question(requests)))) {
-            return NodeAnswers.receive(stream, Report.class);
+            return NodeResponses.receive(stream, Report.class);
         }
     }
 
     /// Serves a manager.
-    static void answer(HttpsProxy proxy, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+    static void respond(HttpsProxy proxy, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         stream.send(Codec.BINARY.write(
                 report(proxy, Codec.BINARY.read(request, Question.class).requests())));
         stream.end();

@@ -29,15 +29,15 @@ import java.util.Optional;
 record SwarmRestoration(SwarmMembership membership, View saved) {
     SwarmMembership.Work begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
-        Optional<Details> former = former(cluster, isForced);
-        Details details = former.isPresent()
-                ? former.get().readdressed(addresses)
+        Optional<Details> previous = previous(cluster, isForced);
+        Details details = previous.isPresent()
+                ? previous.get().readdressed(addresses)
                 : Details.asked(
                                 addresses,
                                 List.of(),
                                 membership.host().options().get())
                         .admitted(cluster.id().value(), Ids.fresh());
-        if (former.isEmpty()) {
+        if (previous.isEmpty()) {
             new SwarmPorts(membership.host())
                     .requireFree(details, Optional.of(cluster.addressing().dataPathPort()));
         }
@@ -71,7 +71,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
     }
 
     /// This node's membership in the saved swarm; empty if it is in none.
-    private Optional<Details> former(Cluster cluster, boolean isForced) throws HttpRefusal {
+    private Optional<Details> previous(Cluster cluster, boolean isForced) throws HttpRefusal {
         Optional<Details> seat = membership.files().readableSeat();
         if (seat.isEmpty()) {
             membership.refuseIfJoined();

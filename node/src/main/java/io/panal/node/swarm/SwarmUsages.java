@@ -19,7 +19,7 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
             return local.report(question);
         }
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(question))) {
-            UsageReport report = NodeAnswers.receive(stream, UsageReport.class);
+            UsageReport report = NodeResponses.receive(stream, UsageReport.class);
             // Closing the stream before the node's end would abort it, and a relaying leader would log that.
             var _ = stream.receive();
             return report;
@@ -27,7 +27,7 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
     }
 
     /// Serves a manager.
-    static void answer(UsageRecorder recorder, byte[] request, ByteStream stream)
+    static void respond(UsageRecorder recorder, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         stream.send(Codec.BINARY.write(recorder.report(Codec.BINARY.read(request, UsageReport.Question.class))));
         stream.end();

@@ -138,8 +138,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         link.connectAgain();
     }
 
-    private void reconnect(String why) {
-        link.reconnect(why);
+    private void reconnect(String reason) {
+        link.reconnect(reason);
     }
 
     String lastFailure() {
@@ -187,8 +187,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     @Override
-    public void disconnected(String why) {
-        LOG.log(INFO, () -> "session with the manager ended reason=" + why);
+    public void disconnected(String reason) {
+        LOG.log(INFO, () -> "session with the manager ended reason=" + reason);
         nextHeartbeat.cancel(false);
         contact.seek();
         attachments.sessionClosed();

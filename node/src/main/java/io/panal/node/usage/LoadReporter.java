@@ -45,7 +45,7 @@ public final class LoadReporter implements AutoCloseable {
     private final Semaphore asked = new Semaphore(0);
     private final Stopwatch uptime = Stopwatch.started();
     private final CgroupMeter meter = new CgroupMeter();
-    private volatile Wanted wanted = new Wanted(Set.of(), Map.of(), Duration.ZERO);
+    private volatile Desired desired = new Desired(Set.of(), Map.of(), Duration.ZERO);
     private volatile Optional<Thread> thread = Optional.empty();
 
     /// The readings, by container.
@@ -53,7 +53,7 @@ public final class LoadReporter implements AutoCloseable {
 
     /// @param counted the services with ready tasks whose requests count
     /// @param targets the cores for each task of those that scale by them, and have a task here
-    private record Wanted(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
+    private record Desired(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
         boolean isNothing() {
             return counted.isEmpty() && targets.isEmpty();
         }
@@ -86,10 +86,10 @@ public final class LoadReporter implements AutoCloseable {
                     .filter(policy -> policy.measure() == ScalePolicy.Measure.CPU)
                     .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
         }
-        boolean hasRested = wanted.isNothing();
-        wanted = new Wanted(
+        boolean hasRested = desired.isNothing();
+        desired = new Desired(
                 counted, targets, LoadReport.period(orders.network().nodes().size()));
-        if (hasRested && !wanted.isNothing()) {
+        if (hasRested && !desired.isNothing()) {
             asked.release();
         }
     }
@@ -98,17 +98,17 @@ public final class LoadReporter implements AutoCloseable {
         LoadReport last = LoadReport.NONE;
         try {
             while (true) {
-                if (wanted.isNothing() && last.equals(LoadReport.NONE)) {
+                if (desired.isNothing() && last.equals(LoadReport.NONE)) {
                     asked.acquire();
                 } else {
-                    boolean _ = asked.tryAcquire(wanted.period().toNanos(), TimeUnit.NANOSECONDS);
+                    boolean _ = asked.tryAcquire(desired.period().toNanos(), TimeUnit.NANOSECONDS);
                 }
                 asked.drainPermits();
                 try {
                     last = new LoadReport(
-                            requests.count(wanted.counted()),
-                            millicores(wanted.targets()),
-                            withAnonymousFiles(wanted.counted()));
+                            requests.count(desired.counted()),
+                            millicores(desired.targets()),
+                            withAnonymousFiles(desired.counted()));
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.

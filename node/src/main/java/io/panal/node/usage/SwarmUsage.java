@@ -59,10 +59,10 @@ public final class SwarmUsage {
 
     /// @return JSON, as docs/reference/dashboard.md describes it
     public byte[] of(View state, Subject subject) throws InterruptedException {
-        Kept answer = kept(subject);
-        answer.turn.lockInterruptibly();
+        Kept response = kept(subject);
+        response.turn.lockInterruptibly();
         try {
-            if (System.nanoTime() - answer.untilNanos >= 0) {
+            if (System.nanoTime() - response.untilNanos >= 0) {
                 List<Service> services = services(state, subject.question());
                 List<Node> nodes = nodes(state, subject, services);
                 ObjectNode json = collect(nodes, services, subject.question());
@@ -70,23 +70,23 @@ public final class SwarmUsage {
                     json.put("CpuLimit", limit(state, services, TaskSpec.Limit::nanoCpus) / 1e9);
                     json.put("MemoryLimit", limit(state, services, TaskSpec.Limit::memoryBytes));
                 }
-                answer.json = Codec.JSON.write(json);
-                answer.untilNanos = System.nanoTime()
+                response.json = Codec.JSON.write(json);
+                response.untilNanos = System.nanoTime()
                         + KEPT.plus(KEPT_PER_NODE.multipliedBy(nodes.size())).toNanos();
             }
-            return answer.json;
+            return response.json;
         } finally {
-            answer.turn.unlock();
+            response.turn.unlock();
         }
     }
 
     private synchronized Kept kept(Subject subject) {
-        Kept answer = kept.computeIfAbsent(subject, _ -> new Kept());
-        kept.putLast(subject, answer);
+        Kept response = kept.computeIfAbsent(subject, _ -> new Kept());
+        kept.putLast(subject, response);
         if (kept.size() > MOST_KEPT) {
             kept.pollFirstEntry();
         }
-        return answer;
+        return response;
     }
 
     private static List<Service> services(View state, Question question) {

@@ -101,8 +101,8 @@ public final class UsageRecorder implements AutoCloseable {
         now.owners().forEach((id, owner) -> {
             Reading reading = now.tasks().get(id);
             if (reading != null) {
-                Reading former = before.tasks().getOrDefault(id, new Reading(0, 0));
-                services.merge(owner, used(former, reading, nanos), Amount::plus);
+                Reading previous = before.tasks().getOrDefault(id, new Reading(0, 0));
+                services.merge(owner, used(previous, reading, nanos), Amount::plus);
             }
         });
         history.add(now.atNanos() / STEP_NANOS, used(before.host(), now.host(), nanos), services);

@@ -51,15 +51,15 @@ final class UsageSum {
         });
     }
 
-    synchronized void lacks(Node node, String why) {
-        silent.put(node, Printable.line(why, 200));
+    synchronized void lacks(Node node, String reason) {
+        silent.put(node, Printable.line(reason, 200));
     }
 
     /// Writes cores and bytes, the oldest first, with null where no node has measured.
-    synchronized void writeTo(ObjectNode answer) {
-        ArrayNode cores = answer.putArray("Cpu");
-        ArrayNode bytes = answer.putArray("Memory");
-        ArrayNode counts = answer.putArray("Measuring");
+    synchronized void writeTo(ObjectNode response) {
+        ArrayNode cores = response.putArray("Cpu");
+        ArrayNode bytes = response.putArray("Memory");
+        ArrayNode counts = response.putArray("Measuring");
         for (int step = STEPS - 1; step >= 0; step--) {
             counts.add(measuring[step]);
             if (measuring[step] == 0) {
@@ -70,13 +70,13 @@ final class UsageSum {
                 bytes.add(memory[step]);
             }
         }
-        write(nodes, answer.putObject("Nodes"));
-        write(services, answer.putObject("Services"));
-        ArrayNode others = answer.putArray("Silent");
-        silent.forEach((node, why) -> others.addObject()
+        write(nodes, response.putObject("Nodes"));
+        write(services, response.putObject("Services"));
+        ArrayNode others = response.putArray("Silent");
+        silent.forEach((node, reason) -> others.addObject()
                 .put("ID", node.id().value())
                 .put("Hostname", node.hostname())
-                .put("Error", why));
+                .put("Error", reason));
     }
 
     private static void write(Map<String, Amount> amounts, ObjectNode to) {

@@ -56,7 +56,7 @@ public record KeptVolumes(Volumes volumes, ContainerServices host, SharedImages 
     @Override
     public void serve(Optional<VolumeKeeper> keeper) {
         host.volumes().pinnedBy(keeper.map(Pins::new));
-        shared.setVolumes(keeper.map(volumes -> (target, request) -> volumes.answer(target, request)::send));
+        shared.setVolumes(keeper.map(volumes -> (target, request) -> volumes.respond(target, request)::send));
     }
 
     private record Pins(VolumeKeeper keeper) implements ContainerVolumes.Pins {

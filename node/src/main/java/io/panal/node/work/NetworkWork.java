@@ -46,9 +46,9 @@ final class NetworkWork implements AutoCloseable {
     private final SerialWork thread = new SerialWork("network");
 
     /// @param done called when the kernel matches the orders
-    private record Wanted(NetworkOrders orders, Runnable done) {}
+    private record Desired(NetworkOrders orders, Runnable done) {}
 
-    private final AtomicReference<Optional<Wanted>> ordered = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<Desired>> ordered = new AtomicReference<>(Optional.empty());
     /// Used only on the thread.
     private final KnownServices known = new KnownServices();
 
@@ -65,25 +65,25 @@ final class NetworkWork implements AutoCloseable {
     ///
     /// @param done called when the kernel and the proxy match these orders or later ones
     void connect(NetworkOrders orders, Runnable done) {
-        if (ordered.getAndSet(Optional.of(new Wanted(orders, done))).isEmpty()) {
+        if (ordered.getAndSet(Optional.of(new Desired(orders, done))).isEmpty()) {
             thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
         }
     }
 
-    private void apply(Wanted wanted, Duration pause) {
-        last = wanted.orders();
-        if (!isApplied(wanted)) {
-            thread.performAfter(pause, () -> retry(wanted, pause));
+    private void apply(Desired desired, Duration pause) {
+        last = desired.orders();
+        if (!isApplied(desired)) {
+            thread.performAfter(pause, () -> retry(desired, pause));
         }
     }
 
     /// If another program holds a port, it is tried again later, but nothing waits for it.
-    private boolean isApplied(Wanted wanted) {
+    private boolean isApplied(Desired desired) {
         try {
             boolean isWhole =
-                    dataplane.apply(NetworkPlans.state(wanted.orders(), known)).isEmpty();
+                    dataplane.apply(NetworkPlans.state(desired.orders(), known)).isEmpty();
             // The proxy follows the kernel, because it must reach a task before it sends it requests.
-            proxy.order(wanted.orders(), wanted.done());
+            proxy.order(desired.orders(), desired.done());
             return isWhole;
         } catch (IOException | RuntimeException failed) {
             LOG.log(WARNING, "could not apply the ordered network state, trying again", failed);
@@ -91,9 +91,9 @@ final class NetworkWork implements AutoCloseable {
         }
     }
 
-    private void retry(Wanted wanted, Duration pause) {
-        if (last.equals(wanted.orders())) {
-            apply(wanted, pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
+    private void retry(Desired desired, Duration pause) {
+        if (last.equals(desired.orders())) {
+            apply(desired, pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause);
         }
     }
 
@@ -146,15 +146,15 @@ final class NetworkWork implements AutoCloseable {
     /// Attaches the task to networks that this node creates without the swarm.
     private List<TaskNetwork.Attachment> attachLocal(Assignment order, String hostname) throws IOException {
         List<TaskNetwork.Attachment> joined = new ArrayList<>();
-        for (Task.Attachment wanted : order.attachments()) {
+        for (Task.Attachment desired : order.attachments()) {
             Optional<Network> network = last.known().stream()
-                    .filter(known -> known.id().equals(wanted.network()) && known.isOfNode())
+                    .filter(known -> known.id().equals(desired.network()) && known.isOfNode())
                     .findFirst();
             if (network.isPresent()) {
                 Network.NetworkSpec spec = network.get().spec();
                 List<String> names =
                         new ArrayList<>(List.of(hostname, order.service().name()));
-                names.addAll(wanted.aliases());
+                names.addAll(desired.aliases());
                 var here = new LocalNetworks.SwarmNetwork(
                         network.get().id().value(),
                         spec.name(),

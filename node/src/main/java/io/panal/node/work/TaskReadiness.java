@@ -39,7 +39,7 @@ final class TaskReadiness {
 
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
-    private static final int ANSWER_MILLIS = 200;
+    private static final int RESPONSE_MILLIS = 200;
 
     private final NetworkNamespace namespace;
     private final Set<Integer> ports;
@@ -131,7 +131,7 @@ final class TaskReadiness {
 
     private static boolean takesConnections(NetworkNamespace from, InetSocketAddress place) {
         try (SocketChannel channel = from.enter(SocketChannel::open)) {
-            channel.socket().connect(place, ANSWER_MILLIS);
+            channel.socket().connect(place, RESPONSE_MILLIS);
             return true;
         } catch (IOException refused) {
             return false;

@@ -254,9 +254,10 @@ public final class TaskWork implements AutoCloseable {
     /// Assigns free host ports to published ports that have no number yet.
     private static Assignment withPorts(Assignment order) throws IOException {
         List<PortConfig> ports = new ArrayList<>();
-        for (PortConfig wanted : order.hostPorts()) {
-            boolean isOpen = wanted.publishedPort() == 0;
-            ports.add(isOpen ? wanted.publishedAt(FreePort.of(wanted.protocol().word())) : wanted);
+        for (PortConfig desired : order.hostPorts()) {
+            boolean isOpen = desired.publishedPort() == 0;
+            ports.add(
+                    isOpen ? desired.publishedAt(FreePort.of(desired.protocol().word())) : desired);
         }
         return order.publishing(ports);
     }
@@ -302,14 +303,14 @@ public final class TaskWork implements AutoCloseable {
 
     /// Pulls the images of hooks too.
     private Assignment withHookImages(Assignment order) throws IOException, InterruptedException {
-        Optional<Hooks> wanted = order.extensions().map(TaskExtensions::hooks);
-        if (wanted.stream()
+        Optional<Hooks> desired = order.extensions().map(TaskExtensions::hooks);
+        if (desired.stream()
                 .flatMap(declared -> declared.preStart().stream())
                 .allMatch(hook -> hook.image().isEmpty())) {
             return order;
         }
         List<Hook> before = new ArrayList<>();
-        for (Hook hook : wanted.orElse(Hooks.NONE).preStart()) {
+        for (Hook hook : desired.orElse(Hooks.NONE).preStart()) {
             boolean hasLogin = ImageNames.domain(hook.image())
                     .equals(ImageNames.domain(TaskRequests.container(order).image()));
             before.add(
@@ -318,7 +319,7 @@ public final class TaskWork implements AutoCloseable {
                             : hook.from(images.ensure(
                                     new TaskImage(hook.image(), hasLogin ? order.registryAuth() : "", ""))));
         }
-        return order.hooked(wanted.orElse(Hooks.NONE).startingWith(before));
+        return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
     }
 
     /// Prepares what a request cannot say, the task's files and its network, and creates its container.
@@ -350,7 +351,8 @@ public final class TaskWork implements AutoCloseable {
                         attached.map(network -> NetworkPlans.names(hostname, network.sandbox())),
                         mounts));
         created.warnings()
-                .forEach(why -> LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), why)));
+                .forEach(reason ->
+                        LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), reason)));
         taskByContainer.put(id, order.task());
         ContainerNetworks.describe(dataplane, created.container());
         return id;

@@ -35,14 +35,14 @@ class BadInputTest extends OnOneEngine {
     @CsvFileSource(resources = "bad-input.txt", delimiter = '|')
     void aRequestIsRefusedAsByDocker(String request, String body, int status, String words) throws IOException {
         String sent = body == null ? "" : body;
-        String answer = CREATIONS.containsKey(request)
+        String response = CREATIONS.containsKey(request)
                 ? ask(
                         "POST /containers/create",
                         "{`Image`:`busybox`,%s}"
                                 .formatted(CREATIONS.get(request).replace("@", sent)))
                 : ask(request, sent);
 
-        assertThat(answer).startsWith("HTTP/1.1 " + status).contains(words);
+        assertThat(response).startsWith("HTTP/1.1 " + status).contains(words);
         assertThat(host.containers.list()).hasSize(3);
     }
 

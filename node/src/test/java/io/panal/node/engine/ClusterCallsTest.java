@@ -3,9 +3,9 @@ package io.panal.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
-import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.Responses;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
@@ -49,11 +49,11 @@ class ClusterCallsTest {
     private static class ToldLeader extends NoSwarm {
         private final List<String> steps = new CopyOnWriteArrayList<>();
         private final boolean isBusy;
-        private final Answer answer;
+        private final Response response;
 
-        ToldLeader(boolean isBusy, Answer answer) {
+        ToldLeader(boolean isBusy, Response response) {
             this.isBusy = isBusy;
-            this.answer = answer;
+            this.response = response;
         }
 
         @Override
@@ -73,9 +73,9 @@ class ClusterCallsTest {
         }
 
         @Override
-        public Answer submit(Command command) {
+        public Response submit(Command command) {
             steps.add("command");
-            return answer;
+            return response;
         }
     }
 
@@ -94,9 +94,9 @@ class ClusterCallsTest {
         var leader = new ToldLeader(
                 isBusy,
                 switch (outcome) {
-                    case "done" -> new Answer.Done("id", 1, List.of());
-                    case "refused" -> new Answer.Conflict("the name is in use");
-                    default -> Answers.NO_LEADER;
+                    case "done" -> new Response.Done("id", 1, List.of());
+                    case "refused" -> new Response.Conflict("the name is in use");
+                    default -> Responses.NO_LEADER;
                 });
         String body = """
                 {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "nginx"}, "Networks": [%s]}}
@@ -110,11 +110,11 @@ class ClusterCallsTest {
     @ValueSource(booleans = {true, false})
     void aServiceWhoseGeneratedNameWasTakenMeanwhileGetsAnother(boolean isBusy) throws Exception {
         var isFirst = new AtomicBoolean(true);
-        var leader = new ToldLeader(isBusy, new Answer.Done("id", 1, List.of())) {
+        var leader = new ToldLeader(isBusy, new Response.Done("id", 1, List.of())) {
             @Override
-            public Answer submit(Command command) {
+            public Response submit(Command command) {
                 return isFirst.getAndSet(false) && command instanceof Command.CreateService create
-                        ? new Answer.NameTaken("service %s already exists"
+                        ? new Response.NameTaken("service %s already exists"
                                 .formatted(create.spec().name()))
                         : super.submit(command);
             }
@@ -129,9 +129,9 @@ class ClusterCallsTest {
     @ValueSource(booleans = {true, false})
     void aServicesNameCountsInAnyCaseOfItsField(boolean isBusy) throws Exception {
         List<String> names = new CopyOnWriteArrayList<>();
-        var leader = new ToldLeader(isBusy, new Answer.Done("id", 1, List.of())) {
+        var leader = new ToldLeader(isBusy, new Response.Done("id", 1, List.of())) {
             @Override
-            public Answer submit(Command command) {
+            public Response submit(Command command) {
                 names.add(((Command.CreateService) command).spec().name());
                 return super.submit(command);
             }
@@ -145,7 +145,7 @@ class ClusterCallsTest {
     /// Otherwise a user could guess a secret's value, and the log would show only successes.
     @Test
     void theAuditLogRecordsAFailedUpdateOfASecretAsFailed() throws Exception {
-        var leader = new ToldLeader(false, new Answer.Done("id", 1, List.of())) {
+        var leader = new ToldLeader(false, new Response.Done("id", 1, List.of())) {
             @Override
             public Optional<View> copy() {
                 return Optional.of(View.EMPTY);

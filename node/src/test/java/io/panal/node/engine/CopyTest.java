@@ -140,9 +140,9 @@ class CopyTest extends OnOneEngine {
         while (!isOver) {
             isOver =
                     docker("inspect", "ending", "--format", "{{.State.Status}}").startsWith("exited");
-            String answer = SdkCallsTest.ask("GET", "/containers/ending/archive?path=/v/file", "");
+            String response = SdkCallsTest.ask("GET", "/containers/ending/archive?path=/v/file", "");
 
-            assertThat(answer).contains(" 200 ").endsWith("\r\n0\r\n\r\n").hasSizeGreaterThan(3_000_000);
+            assertThat(response).contains(" 200 ").endsWith("\r\n0\r\n\r\n").hasSizeGreaterThan(3_000_000);
         }
         docker("rm", "ending");
     }

@@ -24,7 +24,7 @@ class EarlyInputTest {
     @BeforeAll
     static void open() throws Exception {
         host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
-        assertThat(answer(
+        assertThat(respond(
                         post(
                                 "/containers/create?name=cat",
                                 "{\"Image\":\"busybox\",\"Cmd\":[\"cat\"],\"OpenStdin\":true,\"StdinOnce\":false}",
@@ -45,7 +45,7 @@ class EarlyInputTest {
     }
 
     /// Sends all data in one write, and reads until `expected` or the end.
-    private static String answer(String sent, String expected) throws IOException {
+    private static String respond(String sent, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             channel.write(ByteBuffer.wrap(sent.getBytes(UTF_8)));
             StringBuilder shown = new StringBuilder();
@@ -64,7 +64,7 @@ class EarlyInputTest {
         for (int i = 0; i < ROUNDS; i++) {
             String line = "line " + i + ".";
 
-            assertThat(answer(post(path, "", i % 2 == 0 ? upgrade : "") + line + "\n", line))
+            assertThat(respond(post(path, "", i % 2 == 0 ? upgrade : "") + line + "\n", line))
                     .contains(line);
         }
     }
@@ -73,7 +73,7 @@ class EarlyInputTest {
     void earlyInputReachesAStartedCommand() throws Exception {
         String upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\n";
         for (int i = 0; i < ROUNDS; i++) {
-            String asked = answer(
+            String asked = respond(
                     post(
                             "/containers/cat/exec",
                             "{\"AttachStdin\":true,\"AttachStdout\":true,\"Cmd\":[\"head\",\"-n\",\"1\"]}",
@@ -83,7 +83,7 @@ class EarlyInputTest {
             assertThat(id.find()).as(asked).isTrue();
             String line = "line " + i + ".";
 
-            assertThat(answer(
+            assertThat(respond(
                             post("/exec/%s/start".formatted(id.group(1)), "{}", i % 2 == 0 ? upgrade : "") + line
                                     + "\n",
                             line))

@@ -142,14 +142,14 @@ final class EngineHost implements AutoCloseable {
         return directory.resolve("docker.sock");
     }
 
-    /// Repeats a docker command for up to a minute until its output contains `wanted`.
-    void await(String wanted, String... question) throws Exception {
+    /// Repeats a docker command for up to a minute until its output contains `expected`.
+    void await(String expected, String... question) throws Exception {
         Instant deadline = Instant.now().plusSeconds(60);
-        String answer = docker.run(question).out();
-        while (!answer.contains(wanted) && Instant.now().isBefore(deadline)) {
-            answer = docker.run(question).out();
+        String response = docker.run(question).out();
+        while (!response.contains(expected) && Instant.now().isBefore(deadline)) {
+            response = docker.run(question).out();
         }
-        assertThat(answer).contains(wanted);
+        assertThat(response).contains(expected);
     }
 
     @Override

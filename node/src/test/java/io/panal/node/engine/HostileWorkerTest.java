@@ -36,11 +36,11 @@ class HostileWorkerTest {
     private static volatile Worker worker;
 
     /// @param read what the node has received
-    private record Worker(ByteBuffer answer, StringBuffer read) implements ByteStream {
+    private record Worker(ByteBuffer response, StringBuffer read) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
-            byte[] piece = new byte[Math.min(answer.remaining(), 32 << 10)];
-            answer.get(piece);
+            byte[] piece = new byte[Math.min(response.remaining(), 32 << 10)];
+            response.get(piece);
             return Optional.of(piece).filter(bytes -> bytes.length > 0);
         }
 
@@ -53,7 +53,7 @@ class HostileWorkerTest {
         public void end() {}
 
         @Override
-        public void abort(String why) {}
+        public void abort(String reason) {}
 
         @Override
         public void close() {}
@@ -77,19 +77,19 @@ class HostileWorkerTest {
         manager.close();
     }
 
-    private static String answer(String status, String headers, String body) {
+    private static String response(String status, String headers, String body) {
         return "HTTP/1.1 %s\r\n%sContent-Length: %d\r\n\r\n%s".formatted(status, headers, body.length(), body);
     }
 
     /// @param request the method and what follows the container's name, then perhaps headers
-    private static String ask(String request, String answer) throws IOException {
+    private static String ask(String request, String response) throws IOException {
         return exchange(
                 request.replaceFirst(" (\\S+)", " /containers/web.1/$1 HTTP/1.1") + "\r\nConnection: close\r\n\r\n",
-                answer);
+                response);
     }
 
-    private static String exchange(String request, String answer) throws IOException {
-        worker = new Worker(ByteBuffer.wrap(answer.getBytes(ISO_8859_1)), new StringBuffer());
+    private static String exchange(String request, String response) throws IOException {
+        worker = new Worker(ByteBuffer.wrap(response.getBytes(ISO_8859_1)), new StringBuffer());
         try (var client = SocketChannel.open(UnixDomainSocketAddress.of(manager.socket()))) {
             client.write(ByteBuffer.wrap(request.getBytes(ISO_8859_1)));
             return new String(Channels.newInputStream(client).readAllBytes(), ISO_8859_1);
@@ -99,25 +99,25 @@ class HostileWorkerTest {
     static Stream<Arguments> forgeries() {
         String prefix = "{\"Id\":\"" + CONTAINER + "\"";
         return Stream.of(
-                arguments("a redirect", "POST exec", answer("307 Go", JSON + "Location: /marker\r\n", "{}")),
-                arguments("a page", "GET logs", answer("200 OK", "Content-Type: text/html\r\n", "marker")),
-                arguments("a page without a type", "GET top", answer("200 OK", "", "marker")),
-                arguments("a page as an error", "GET top", answer("404 No", "Content-Type: text/html\r\n", "marker")),
-                arguments("null as an error", "GET top", answer("404 No", JSON, "null")),
-                arguments("a request for a login", "GET top", answer("401 Who", JSON, "{\"message\":\"marker\"}")),
+                arguments("a redirect", "POST exec", response("307 Go", JSON + "Location: /marker\r\n", "{}")),
+                arguments("a page", "GET logs", response("200 OK", "Content-Type: text/html\r\n", "marker")),
+                arguments("a page without a type", "GET top", response("200 OK", "", "marker")),
+                arguments("a page as an error", "GET top", response("404 No", "Content-Type: text/html\r\n", "marker")),
+                arguments("null as an error", "GET top", response("404 No", JSON, "null")),
+                arguments("a request for a login", "GET top", response("401 Who", JSON, "{\"message\":\"marker\"}")),
                 arguments("an upgrade of a log", "GET logs\r\nUpgrade: tcp", UPGRADED + "marker"),
-                arguments("a path as a command", "POST exec", answer("201 New", JSON, "{\"Id\":\"../marker\"}")),
-                arguments("another container", "GET json", answer("200 OK", JSON, "{\"Id\":\"marker\"}")),
-                arguments("a second id", "GET json", answer("200 OK", JSON, prefix + ",\"ID\":\"marker\"}")),
+                arguments("a path as a command", "POST exec", response("201 New", JSON, "{\"Id\":\"../marker\"}")),
+                arguments("another container", "GET json", response("200 OK", JSON, "{\"Id\":\"marker\"}")),
+                arguments("a second id", "GET json", response("200 OK", JSON, prefix + ",\"ID\":\"marker\"}")),
                 arguments(
                         "many values",
                         "GET json",
-                        answer("200 OK", JSON, prefix + ",\"marker\":[" + "{},".repeat(200_000) + "1]}")),
+                        response("200 OK", JSON, prefix + ",\"marker\":[" + "{},".repeat(200_000) + "1]}")),
                 arguments(
                         "a huge text",
                         "GET json",
-                        answer("200 OK", JSON, prefix + ",\"a\":\"" + "marker".repeat(1 << 20) + "\"}")),
-                arguments("a huge head", "GET top", answer("200 OK", JSON + "marker: 1\r\n".repeat(9000), "{}")),
+                        response("200 OK", JSON, prefix + ",\"a\":\"" + "marker".repeat(1 << 20) + "\"}")),
+                arguments("a huge head", "GET top", response("200 OK", JSON + "marker: 1\r\n".repeat(9000), "{}")),
                 arguments("no HTTP", "GET top", "marker\r\n\r\n"),
                 arguments("nothing", "GET top", ""));
     }
@@ -134,9 +134,9 @@ class HostileWorkerTest {
 
     @Test
     void theManagerWritesTheHeadAndNothingFollowsTheBody() throws IOException {
-        String forged = answer("200 marker", JSON + "Set-Cookie: marker\r\nApi-Version: marker\r\n", "{\"a\":1}");
+        String forged = response("200 marker", JSON + "Set-Cookie: marker\r\nApi-Version: marker\r\n", "{\"a\":1}");
 
-        assertThat(ask("GET top", forged + answer("200 OK", JSON, "marker")))
+        assertThat(ask("GET top", forged + response("200 OK", JSON, "marker")))
                 .startsWith("HTTP/1.1 200 OK")
                 .endsWith("{\"a\":1}\r\n0\r\n\r\n")
                 .doesNotContain("marker");
@@ -144,14 +144,14 @@ class HostileWorkerTest {
 
     @Test
     void aRefusalKeepsItsStatusAndLosesControlCharacters() throws IOException {
-        assertThat(ask("GET top", answer("409 Conflict", JSON, "{\"message\":\"not\\u001b running\"}")))
+        assertThat(ask("GET top", response("409 Conflict", JSON, "{\"message\":\"not\\u001b running\"}")))
                 .startsWith("HTTP/1.1 409 ")
                 .contains("not? running");
     }
 
     @Test
     void aNodeCannotTakeOverACommandThatExists() throws IOException {
-        String created = answer("201 Created", JSON, "{\"Id\":\"%s\"}".formatted("c".repeat(64)));
+        String created = response("201 Created", JSON, "{\"Id\":\"%s\"}".formatted("c".repeat(64)));
 
         assertThat(ask("POST exec", created)).startsWith("HTTP/1.1 201 ").contains("c".repeat(64));
         assertThat(ask("POST exec", created)).startsWith("HTTP/1.1 503 ");
@@ -161,7 +161,7 @@ class HostileWorkerTest {
     void aNodeReadsNoFurtherRequestOfAClient() throws IOException {
         String next = "GET /_ping?secret HTTP/1.1\r\nConnection: close\r\n\r\n";
 
-        assertThat(exchange("GET /containers/web.1/top HTTP/1.1\r\n\r\n" + next, answer("200 OK", JSON, "{}")))
+        assertThat(exchange("GET /containers/web.1/top HTTP/1.1\r\n\r\n" + next, response("200 OK", JSON, "{}")))
                 .endsWith("OK");
         assertThat(worker.read()).contains("/top").doesNotContain("secret");
     }

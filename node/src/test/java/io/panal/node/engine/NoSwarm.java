@@ -2,8 +2,8 @@ package io.panal.node.engine;
 
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
 import io.panal.core.store.View;
@@ -47,7 +47,7 @@ class NoSwarm implements Swarm {
     }
 
     @Override
-    public Answer submit(Command command) throws IOException {
+    public Response submit(Command command) throws IOException {
         throw new HttpRefusal(503, "in no swarm");
     }
 

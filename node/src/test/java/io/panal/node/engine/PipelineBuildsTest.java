@@ -161,10 +161,10 @@ class PipelineBuildsTest extends OnOneEngine {
         shell(
                 "printf 'FROM busybox\\nCOPY text /\\nCMD cat /text' >Dockerfile; echo sent >text; tar czf c.tgz Dockerfile text");
 
-        String answer = SdkCallsTest.ask(
+        String response = SdkCallsTest.ask(
                 "POST", "/build?version=2&t=sent&memory=1", Files.readString(directory.resolve("c.tgz"), ISO_8859_1));
 
-        assertThat(answer).contains("moby.buildkit.trace", "moby.image.id");
+        assertThat(response).contains("moby.buildkit.trace", "moby.image.id");
         assertThat(succeeds(host.docker, "run --rm sent")).isEqualTo("sent\n");
     }
 
@@ -299,7 +299,7 @@ class PipelineBuildsTest extends OnOneEngine {
             compression=uncompressed,force-compression=true                                 | NONE NONE | oci
             compression=gzip,compression-level=9,oci-mediatypes=false                       | GZIP GZIP | docker
             """)
-    void pushedLayersHaveTheCompressionOfTheOutput(String options, String wanted, String types) throws Exception {
+    void pushedLayersHaveTheCompressionOfTheOutput(String options, String expected, String types) throws Exception {
         try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
             String name = "127.0.0.1:%d/packed".formatted(registry.address().getPort());
             succeeds(buildx, "build --push -t %s:base %s".formatted(name, context("FROM busybox")));
@@ -315,7 +315,7 @@ class PipelineBuildsTest extends OnOneEngine {
                         .isEqualTo(types.equals("oci") ? actual.mediaType() : MediaType.DOCKER_LAYER_GZIP);
                 found.add(actual.name());
             }
-            assertThat(String.join(" ", found)).isEqualTo(wanted);
+            assertThat(String.join(" ", found)).isEqualTo(expected);
             assertThat(manifest(name, "latest").path("mediaType").asString()).contains(types);
             succeeds(buildx, "rmi %1$s %1$s:base".formatted(name));
             succeeds(buildx, "builder prune -f");

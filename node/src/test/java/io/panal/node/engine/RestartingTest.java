@@ -163,10 +163,10 @@ class RestartingTest extends OnOneEngine {
     void containersThatAreCreatedAtOnceGetDifferentNames() throws Exception {
         Callable<String> create = () -> SdkCallsTest.ask("POST", "/containers/create", "{\"Image\":\"busybox\"}");
 
-        List<String> answers =
+        List<String> responses =
                 atOnce(150, IntStream.range(0, 150).mapToObj(_ -> create).toList());
 
-        assertThat(answers).allMatch(answer -> answer.startsWith("HTTP/1.1 201 "));
+        assertThat(responses).allMatch(response -> response.startsWith("HTTP/1.1 201 "));
         assertThat(host.containers.list().stream().map(Container::plan).map(plan -> plan.name()))
                 .hasSizeGreaterThanOrEqualTo(150)
                 .doesNotHaveDuplicates();

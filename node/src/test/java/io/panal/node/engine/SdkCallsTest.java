@@ -34,17 +34,17 @@ class SdkCallsTest extends OnOneEngine {
                             .formatted(method, version, path)
                     + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
             channel.write(ByteBuffer.wrap(request.getBytes(ISO_8859_1)));
-            var answer = new ByteArrayOutputStream();
+            var response = new ByteArrayOutputStream();
             ByteBuffer piece = ByteBuffer.allocate(4096);
             while (channel.read(piece.clear()) >= 0) {
-                answer.write(piece.array(), 0, piece.position());
+                response.write(piece.array(), 0, piece.position());
             }
-            return answer.toString(ISO_8859_1);
+            return response.toString(ISO_8859_1);
         }
     }
 
-    static JsonNode json(String answer) {
-        String body = answer.substring(answer.indexOf('{'), answer.lastIndexOf('}') + 1);
+    static JsonNode json(String response) {
+        String body = response.substring(response.indexOf('{'), response.lastIndexOf('}') + 1);
         return Codec.JSON.read(body.getBytes(ISO_8859_1), JsonNode.class);
     }
 

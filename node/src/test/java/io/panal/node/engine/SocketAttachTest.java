@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Timeout;
 /// Tests attaching over a WebSocket, like a program in a browser.
 @Timeout(120)
 class SocketAttachTest extends OnOneEngine {
-    /// Reads until `wanted`, with one character for each byte.
-    private static String read(SocketChannel channel, String wanted) throws IOException {
+    /// Reads until `expected`, with one character for each byte.
+    private static String read(SocketChannel channel, String expected) throws IOException {
         var heard = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(4096);
-        while (!heard.toString().contains(wanted) && channel.read(piece.clear()) >= 0) {
+        while (!heard.toString().contains(expected) && channel.read(piece.clear()) >= 0) {
             heard.append(new String(piece.array(), 0, piece.position(), ISO_8859_1));
         }
         return heard.toString();

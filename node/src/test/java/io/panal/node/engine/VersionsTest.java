@@ -18,9 +18,9 @@ class VersionsTest extends OnOneEngine {
     private static final String NAME = "versioned";
 
     private static JsonNode get(int minor, String path) throws Exception {
-        String answer = SdkCallsTest.askIn("1." + minor, "GET", path, "");
-        assertThat(answer).contains(" 200 ");
-        return SdkCallsTest.json(answer);
+        String response = SdkCallsTest.askIn("1." + minor, "GET", path, "");
+        assertThat(response).contains(" 200 ");
+        return SdkCallsTest.json(response);
     }
 
     /// Observed with Docker 28.5 for 1.51 and before; from moby's `api/docs/CHANGELOG.md` for 1.52.
@@ -57,10 +57,10 @@ class VersionsTest extends OnOneEngine {
         host.docker.run("network", "create", "--ipam-opt", "kept=yes", "versions");
 
         for (int minor : List.of(24, 43, 44, 46, 47, 48, 49, 50, 51, 52)) {
-            boolean wanted = (since == null || minor >= since) && (until == null || minor <= until);
+            boolean expected = (since == null || minor >= since) && (until == null || minor <= until);
             assertThat(get(minor, path).at(field).isMissingNode())
                     .as("1.%d", minor)
-                    .isNotEqualTo(wanted);
+                    .isNotEqualTo(expected);
         }
     }
 

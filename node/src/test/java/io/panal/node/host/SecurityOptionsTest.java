@@ -29,8 +29,8 @@ class SecurityOptionsTest {
         "no-new-privileges=false, false",
         "label=disable, false"
     })
-    void allFormsOfNoNewPrivilegesAreRead(String option, boolean wanted) throws Exception {
-        assertThat(SecurityOptions.of(List.of(option)).noNewPrivileges()).isEqualTo(wanted);
+    void allFormsOfNoNewPrivilegesAreRead(String option, boolean expected) throws Exception {
+        assertThat(SecurityOptions.of(List.of(option)).noNewPrivileges()).isEqualTo(expected);
     }
 
     @Test

@@ -171,11 +171,11 @@ class InvitationsTest {
 
         assertThat(fetch("curl", invitation.pin(), invitation.url()).out()).doesNotContain("TOKEN");
         token.set("TOKEN-1");
-        String answer;
+        String response;
         do {
-            answer = fetch("curl", invitation.pin(), invitation.url()).out();
-            assertThat(answer).doesNotContain("TOKEN");
-        } while (!answer.contains("Failed to connect"));
+            response = fetch("curl", invitation.pin(), invitation.url()).out();
+            assertThat(response).doesNotContain("TOKEN");
+        } while (!response.contains("Failed to connect"));
     }
 
     @Test

@@ -106,7 +106,7 @@ class ExternalCaTest {
         renewed.credentials().certificate().verify(outside.certificate().getPublicKey());
         assertThat(renewed.credentials().name()).isEqualTo(worker.name());
         assertThat(TlsFacts.of(renewed.credentials()))
-                .isEqualTo(cluster().authority().wanted());
+                .isEqualTo(cluster().authority().desired());
     }
 
     @Test
@@ -119,7 +119,7 @@ class ExternalCaTest {
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), token, "", Managers.LIMIT))
                 .isInstanceOfSatisfying(
                         Joined.Refused.class,
-                        refused -> assertThat(refused.why()).contains("/sign: cannot connect"));
+                        refused -> assertThat(refused.reason()).contains("/sign: cannot connect"));
         assertThat(first.manager().view().nodes().all()).hasSize(1);
         assertThat(update(Map.of())).as("other settings can change").isEmpty();
 
@@ -141,7 +141,7 @@ class ExternalCaTest {
         assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
 
         assertThat(TlsFacts.of(managers.enrolled(first, NodeRole.WORKER).credentials()))
-                .isEqualTo(cluster().authority().wanted());
+                .isEqualTo(cluster().authority().desired());
         assertThat(cluster().rotated().spec().caConfig().externalCas()).isEmpty();
     }
 

@@ -12,8 +12,8 @@ import io.panal.consensus.log.Submission;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -90,9 +90,9 @@ class ManagerRuntimeTest {
         }
 
         @Override
-        public void close(String why) {
+        public void close(String reason) {
             closing.lock();
-            closed.add(why);
+            closed.add(reason);
             closing.unlock();
         }
     }
@@ -224,7 +224,7 @@ class ManagerRuntimeTest {
         }
 
         assertThat(runtime.ask(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
-                .isEqualTo(new Answer.Unavailable("context deadline exceeded"));
+                .isEqualTo(new Response.Unavailable("context deadline exceeded"));
     }
 
     @Test

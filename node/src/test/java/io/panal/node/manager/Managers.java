@@ -14,8 +14,8 @@ import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.log.ConsensusSettings;
 import io.panal.consensus.log.Retention;
 import io.panal.core.api.InitSettings;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -162,7 +162,7 @@ final class Managers implements AutoCloseable {
 
     private static boolean isDone(Member at, Command command) {
         try {
-            return at.manager().submit(command, LIMIT) instanceof Answer.Done
+            return at.manager().submit(command, LIMIT) instanceof Response.Done
                     || at.manager().view().cluster().isPresent();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -170,9 +170,9 @@ final class Managers implements AutoCloseable {
     }
 
     static void done(Member at, Command command) throws InterruptedException {
-        Answer answer = at.manager().submit(command, LIMIT);
-        if (!(answer instanceof Answer.Done)) {
-            throw new AssertionError(command + ": " + answer);
+        Response response = at.manager().submit(command, LIMIT);
+        if (!(response instanceof Response.Done)) {
+            throw new AssertionError(command + ": " + response);
         }
     }
 

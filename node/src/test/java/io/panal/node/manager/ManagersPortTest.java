@@ -71,11 +71,11 @@ class ManagersPortTest {
     }
 
     /// The token was used once, and the node was removed before it became a manager.
-    private Identity formerManager() throws Exception {
-        Identity former = managers.enrolled(first, NodeRole.MANAGER);
-        demote(former);
-        remove(former);
-        return former;
+    private Identity previousManager() throws Exception {
+        Identity previous = managers.enrolled(first, NodeRole.MANAGER);
+        demote(previous);
+        remove(previous);
+        return previous;
     }
 
     private String statement(long generation) {
@@ -84,7 +84,7 @@ class ManagersPortTest {
 
     @Test
     void aGenerationWithoutProofIsIgnored() throws Exception {
-        for (Identity claimant : List.of(formerManager(), managers.enrolled(first, NodeRole.MANAGER))) {
+        for (Identity claimant : List.of(previousManager(), managers.enrolled(first, NodeRole.MANAGER))) {
             try (var calls = new RawCalls(first.address(), Optional.of(claimant))) {
                 for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(statement(1)))) {
                     Said said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
@@ -99,7 +99,7 @@ class ManagersPortTest {
 
     @Test
     void aGenerationSignedByTheRootIsAcceptedFromAnyNode() throws Exception {
-        try (var calls = new RawCalls(first.address(), Optional.of(formerManager()))) {
+        try (var calls = new RawCalls(first.address(), Optional.of(previousManager()))) {
             Said _ = calls.call(
                     "Announce",
                     RawCalls.announcement(LATER_GENERATION, managers.authority.sign(statement(LATER_GENERATION))));
@@ -110,8 +110,8 @@ class ManagersPortTest {
 
     @Test
     void aNodeThatIsNoManagerLearnsNoAddressesAndIsNotStored() throws Exception {
-        Identity former = formerManager();
-        try (var calls = new RawCalls(first.address(), Optional.of(former))) {
+        Identity previous = previousManager();
+        try (var calls = new RawCalls(first.address(), Optional.of(previous))) {
             Said said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
 
             var in = new DataInputStream(new ByteArrayInputStream(said.content()));
@@ -120,7 +120,7 @@ class ManagersPortTest {
             assertThat(in.readInt()).as("members, which it is none of").isEqualTo(1);
         }
         assertThat(first.manager().consensus().addresses())
-                .doesNotContainKey(former.name().nodeId());
+                .doesNotContainKey(previous.name().nodeId());
     }
 
     @Test
@@ -139,19 +139,19 @@ class ManagersPortTest {
         }
         for (String call : List.of("Relay", "Forward", "Introduce", "Join")) {
             assertRefused(Optional.of(demoted), call, "node %s is not a manager of this swarm");
-            assertRefused(Optional.of(formerManager()), call, "node %s is not part of this swarm");
+            assertRefused(Optional.of(previousManager()), call, "node %s is not part of this swarm");
         }
         for (String call : List.of("Renew", "Session", "Stream")) {
             assertRefused(Optional.of(removedWorker), call, "node %s is not part of this swarm");
         }
     }
 
-    private void assertRefused(Optional<Identity> caller, String call, String why) throws Exception {
+    private void assertRefused(Optional<Identity> caller, String call, String reason) throws Exception {
         try (var calls = new RawCalls(first.address(), caller)) {
             Said said = calls.call(call, new byte[] {ManagerCalls.VERSION});
             assertThat(said.code()).as(call).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(said.why())
-                    .isEqualTo(why.formatted(
+            assertThat(said.reason())
+                    .isEqualTo(reason.formatted(
                             caller.map(known -> known.name().nodeId()).orElse("")));
         }
     }
@@ -189,7 +189,7 @@ class ManagersPortTest {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
             Said said = calls.call("Enroll", new byte[20 << 10]);
             assertThat(said.code()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(said.why()).isEqualTo("a request to join may have at most 16 KiB");
+            assertThat(said.reason()).isEqualTo("a request to join may have at most 16 KiB");
             assertThat(calls.call("Enroll", new byte[1 << 20]).code()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
@@ -205,7 +205,7 @@ class ManagersPortTest {
             // gRPC sends what waits only when a request ends.
             var _ = calls.call("Enroll", new byte[0]);
             Managers.await("the end of the call", () -> oldest.said().isPresent());
-            assertThat(oldest.said().orElseThrow().why()).contains("too many calls");
+            assertThat(oldest.said().orElseThrow().reason()).contains("too many calls");
         }
     }
 
@@ -236,7 +236,7 @@ class ManagersPortTest {
             Managers.await(
                     "the end of some",
                     () -> open.stream().anyMatch(call -> call.said().isPresent()));
-            assertThat(others.call("Enroll", large).why()).isEqualTo("a request to join may have at most 16 KiB");
+            assertThat(others.call("Enroll", large).reason()).isEqualTo("a request to join may have at most 16 KiB");
         }
     }
 

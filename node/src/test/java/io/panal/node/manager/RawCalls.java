@@ -30,7 +30,7 @@ final class RawCalls implements AutoCloseable {
     /// The response to a call.
     ///
     /// @param content empty if it was refused
-    record Said(Status.Code code, String why, byte[] content) {}
+    record Said(Status.Code code, String reason, byte[] content) {}
 
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override

@@ -25,7 +25,7 @@ class StreamRelaysTest {
         public void end() {}
 
         @Override
-        public void abort(String why) {}
+        public void abort(String reason) {}
 
         @Override
         public void close() {}

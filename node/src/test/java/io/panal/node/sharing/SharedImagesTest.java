@@ -113,11 +113,11 @@ class SharedImagesTest {
 
         for (int build = 6; build <= 7; build++) {
             StoredImage image = manager.build(NAME, build, 1);
-            var wanted = new TaskImage(NAME, "", image.digest());
-            town.order(wanted);
+            var desired = new TaskImage(NAME, "", image.digest());
+            town.order(desired);
 
-            assertWhole(worker, image, worker.images.ensure(wanted));
-            assertThat(manager.images.ensure(wanted)).isEqualTo(NAME + ":latest");
+            assertWhole(worker, image, worker.images.ensure(desired));
+            assertThat(manager.images.ensure(desired)).isEqualTo(NAME + ":latest");
             // The next build meets another image under its tag.
             worker.build(NAME, 8, 1);
         }
@@ -223,7 +223,7 @@ class SharedImagesTest {
         public void arrived(Descriptor part) {}
 
         @Override
-        public Optional<Duration> again(Descriptor blob, int failures, IOException why) {
+        public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
             return Optional.empty();
         }
     }

@@ -76,8 +76,8 @@ final class SharingCluster implements AutoCloseable {
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private volatile View view = View.EMPTY;
     private final ActorLoop<SharingEvent, SharingEffect> leader = new ActorLoop<SharingEvent, SharingEffect>(
-                    "sharing", new Sharing(), () -> new SharingEvent.Woken(view), this::tell, why -> {
-                        throw new IllegalStateException(why);
+                    "sharing", new Sharing(), () -> new SharingEvent.Woken(view), this::tell, reason -> {
+                        throw new IllegalStateException(reason);
                     })
             .start();
 

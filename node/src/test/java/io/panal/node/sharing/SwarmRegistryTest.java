@@ -136,9 +136,9 @@ class SwarmRegistryTest {
 
         keeper.sharing.close();
 
-        HttpResponse<String> answer = ask(other, "GET", "app/manifests/latest");
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).contains("the swarm's registry: ");
+        HttpResponse<String> response = ask(other, "GET", "app/manifests/latest");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("the swarm's registry: ");
     }
 
     @Test

@@ -48,7 +48,7 @@ class RestoreTest {
                 new EventFeed(),
                 List::of,
                 forgotten::incrementAndGet,
-                why -> {}));
+                reason -> {}));
     }
 
     @Test

@@ -93,7 +93,7 @@ class SwarmLogsTest {
         public void end() {}
 
         @Override
-        public void abort(String why) {}
+        public void abort(String reason) {}
 
         @Override
         public void close() {}

@@ -264,7 +264,7 @@ final class Lab {
     int status() throws CommandFailure {
         site.session().out().print(LabCommands.must(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         boolean any = false;
-        String why = "";
+        String reason = "";
         for (String manager : LabSite.MANAGERS) {
             LabCommands.Ran ip = LabCommands.machine(site, List.of("ip", manager));
             if (ip.isWell()) {
@@ -277,11 +277,11 @@ final class Lab {
                     site.session().out().printf("%n%s", services.output());
                     return services.isWell() ? 0 : 1;
                 }
-                why = nodes.output();
+                reason = nodes.output();
             }
         }
         if (any) {
-            site.session().out().printf("%n%s%s%n", why, GO_ON);
+            site.session().out().printf("%n%s%s%n", reason, GO_ON);
         } else {
             site.session()
                     .out()

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 /// The launcher runs this on the core that the class caches leave idle. After a failure, the lab's own step tries
 /// again and says why.
 public final class OfflineImage {
-    private static final int ANSWER_SECONDS = 5;
+    private static final int RESPONSE_SECONDS = 5;
 
     private OfflineImage() {}
 
@@ -38,7 +38,7 @@ public final class OfflineImage {
         });
         Thread.ofVirtual().start(question);
         try {
-            var _ = question.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            var _ = question.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
             return false;
         } catch (ExecutionException failed) {
             return failed.getCause() instanceof RegistryException refusal

@@ -55,14 +55,14 @@ class BadInputIT {
             GET    | /v1.99/services        | ``                                          | 400 | client version 1.99 is too new
             """)
     void isRefused(String method, String path, String body, int status, @Nullable String text) {
-        Wire.Answer answer = wire().request(method, path, body);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.text())
+        Wire.Response response = wire().request(method, path, body);
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.text())
                 .contains("{\"message\":\"")
                 .doesNotContain("Exception")
                 .doesNotContain("\tat ");
         if (text != null) {
-            assertThat(answer.text()).contains(text);
+            assertThat(response.text()).contains(text);
         }
     }
 
@@ -132,11 +132,11 @@ class BadInputIT {
     /// Whatever a service asks for, its node's own networks have no meaning for the swarm.
     @Test
     void aWorkerSaysThatItIsNoManager() {
-        Wire.Answer answer = Wire.to(place.socket("worker-1")).post("/v1.44/services/create", """
+        Wire.Response response = Wire.to(place.socket("worker-1")).post("/v1.44/services/create", """
                         {"Name":"near","TaskTemplate":{"ContainerSpec":{"Image":"i"},"Networks":[{"Target":"host"}]}}
                         """);
-        assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.text()).contains("This node is not a swarm manager.");
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.text()).contains("This node is not a swarm manager.");
     }
 
     /// Older clients have their own message for a missing service; the API's message is checked above.

@@ -89,10 +89,10 @@ final class Cluster implements AutoCloseable {
     }
 
     private String manager() {
-        return MANAGERS.stream().filter(this::answers).findFirst().orElse(MANAGERS.getFirst());
+        return MANAGERS.stream().filter(this::responds).findFirst().orElse(MANAGERS.getFirst());
     }
 
-    private boolean answers(String manager) {
+    private boolean responds(String manager) {
         try {
             return Wire.to(place.socket(manager)).get("/v1.44/nodes").status() == 200;
         } catch (UncheckedIOException silent) {

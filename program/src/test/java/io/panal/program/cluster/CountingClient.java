@@ -53,11 +53,11 @@ final class CountingClient implements AutoCloseable {
     }
 
     private void awaitRows() {
-        int wanted = acknowledged.size() + 3;
+        int expected = acknowledged.size() + 3;
         Eventually.asserted(() -> assertThat(acknowledged.size())
                 .as(() -> "rows; the last failure: "
                         + failures.reversed().stream().findFirst())
-                .isGreaterThanOrEqualTo(wanted));
+                .isGreaterThanOrEqualTo(expected));
     }
 
     @Override

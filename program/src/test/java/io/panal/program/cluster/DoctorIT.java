@@ -56,7 +56,7 @@ class DoctorIT {
             sysctl -qw net.ipv4.ip_forward=0   | setting net.ipv4.ip_forward | 0       | 1
             for o in /run/panal/network/overlays/*-*; do nsenter --net=$o ip link del vx0; done | interface vx0 | missing | panal
             """)
-    void whatIsBrokenOnOneNodeIsSeenOnAnotherAndMended(String command, String what, String found, String wanted) {
+    void whatIsBrokenOnOneNodeIsSeenOnAnotherAndMended(String command, String what, String found, String expected) {
         String asked = Cluster.otherManager(cluster.leader());
         awaitWell(asked);
         String before = reported();
@@ -72,7 +72,7 @@ class DoctorIT {
                 .contains(
                         "\"Node\":\"%s\"".formatted(BROKEN),
                         "\"Found\":\"%s\"".formatted(found),
-                        "\"Wanted\":\"%s".formatted(wanted));
+                        "\"Wanted\":\"%s".formatted(expected));
         awaitWell(asked);
         assertThat(reported()).isNotEqualTo(before);
     }

@@ -17,15 +17,15 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void is(String what, String wanted, Supplier<String> look) {
-        String seen = last(look, wanted::equals);
-        assertThat(seen).as(what).isEqualTo(wanted);
+    static void is(String what, String expected, Supplier<String> look) {
+        String seen = last(look, expected::equals);
+        assertThat(seen).as(what).isEqualTo(expected);
     }
 
     /// @return the first value that fulfils the condition
-    static <T> T holds(String what, Supplier<T> look, Predicate<T> wanted) {
-        T seen = last(look, wanted);
-        assertThat(seen).as(what).matches(wanted, "comes true in " + TIMEOUT.toSeconds() + " s");
+    static <T> T holds(String what, Supplier<T> look, Predicate<T> matches) {
+        T seen = last(look, matches);
+        assertThat(seen).as(what).matches(matches, "comes true in " + TIMEOUT.toSeconds() + " s");
         return seen;
     }
 
@@ -48,10 +48,10 @@ final class Eventually {
         };
     }
 
-    private static <T> T last(Supplier<T> look, Predicate<T> wanted) {
+    private static <T> T last(Supplier<T> look, Predicate<T> matches) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         T seen = look.get();
-        while (!wanted.test(seen) && System.nanoTime() < deadline) {
+        while (!matches.test(seen) && System.nanoTime() < deadline) {
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
             seen = look.get();
         }

@@ -257,7 +257,7 @@ class FaultIT {
                                 "--max-time",
                                 "2",
                                 "http://%s:%d/".formatted(cluster.address(machine), PORT)))
-                        .allMatch(answer -> answer.out().contains("Welcome to nginx"))
+                        .allMatch(response -> response.out().contains("Welcome to nginx"))
                 ? "answered"
                 : "not all answered";
     }

@@ -66,7 +66,7 @@ class HttpsIT {
                 root,
                 Eventually.holds("the root", () -> panal("route ca"), Ran::isWell)
                         .out());
-        awaitAnswer("web.test", "/", "\"name\":\"web\"");
+        awaitResponse("web.test", "/", "\"name\":\"web\"");
     }
 
     @AfterAll
@@ -113,11 +113,11 @@ class HttpsIT {
         return Commands.run(Map.of(), words);
     }
 
-    private void awaitAnswer(String host, String path, String part) {
-        awaitAnswer(root, "https://" + host + path, part);
+    private void awaitResponse(String host, String path, String part) {
+        awaitResponse(root, "https://" + host + path, part);
     }
 
-    private void awaitAnswer(Path authority, String url, String part) {
+    private void awaitResponse(Path authority, String url, String part) {
         for (String machine : MACHINES) {
             Eventually.asserted(() ->
                     assertThat(curl(machine, authority, url).said()).as(machine).contains(part));
@@ -218,7 +218,7 @@ class HttpsIT {
     @Test
     void aPostWithoutAnAnswerIsNotSentAgainAndACrashGives503() {
         create("pay", "--restart-delay=1h --label=io.panal.https=pay.test:8080").must();
-        awaitAnswer("pay.test", "/", "pay");
+        awaitResponse("pay.test", "/", "pay");
         for (String machine : MACHINES) {
             assertThat(curl(
                                     machine,
@@ -247,7 +247,7 @@ class HttpsIT {
     @Test
     void theEndOfOneSideReachesTheOther() throws Exception {
         create("poll", "--label=io.panal.https=poll.test:8080").must();
-        awaitAnswer("poll.test", "/held", "held 0");
+        awaitResponse("poll.test", "/held", "held 0");
         assertThat(curl("c", root, "https://poll.test/cut").err()).contains("was not closed cleanly");
 
         Process client = new ProcessBuilder(
@@ -260,17 +260,17 @@ class HttpsIT {
                         "::%s:".formatted(place.address("c")),
                         "https://poll.test/hold")
                 .start();
-        awaitAnswer("poll.test", "/held", "held 1");
+        awaitResponse("poll.test", "/held", "held 1");
         client.destroy();
 
-        awaitAnswer("poll.test", "/held", "held 0");
+        awaitResponse("poll.test", "/held", "held 0");
         docker("service rm poll").must();
     }
 
     @Test
     void chromiumTrustsTheSwarmsRoot() {
         create("page", "--label=io.panal.https=page.internal:8080").must();
-        awaitAnswer("page.internal", "/", "page");
+        awaitResponse("page.internal", "/", "page");
         assertThat(Commands.run(
                                 "sh",
                                 "-ec",
@@ -290,19 +290,19 @@ class HttpsIT {
     void theLongestPathWinsAndHasOneOwner() {
         create("api", "--label=io.panal.https=web.test/api:8080,*.any.test:8080")
                 .must();
-        awaitAnswer("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
-        awaitAnswer("web.test", "/apiary", "\"name\":\"web\"");
-        awaitAnswer("x.any.test", "/", "\"name\":\"api\"");
+        awaitResponse("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
+        awaitResponse("web.test", "/apiary", "\"name\":\"web\"");
+        awaitResponse("x.any.test", "/", "\"name\":\"api\"");
         assertThat(curl("a", root, "https://web.test/api/../x", "--path-as-is").must())
                 .contains("two dots");
         assertThat(create("second", "--label=io.panal.https=WEB.test/api/:80").err())
                 .contains("route web.test/api is already in use by service 'api'");
 
         docker("service scale -d api=0").must();
-        awaitAnswer("web.test", "/api", "This service has no task that is ready");
+        awaitResponse("web.test", "/api", "This service has no task that is ready");
         awaitListed("web.test/api +api +8080 +0 +this swarm +\\S+ +no task is ready");
         docker("service rm api").must();
-        awaitAnswer("web.test", "/api", "\"name\":\"web\"");
+        awaitResponse("web.test", "/api", "\"name\":\"web\"");
     }
 
     @Test
@@ -418,18 +418,18 @@ class HttpsIT {
                     .toList();
             List<String> first = processes.get();
             create("one", "--replicas=0 --label=io.panal.https=one.test:80").must();
-            awaitAnswer("one.test", "/", "no task");
-            X509Certificate former = TlsClient.certificate(place.address("a"), "web.test", root);
+            awaitResponse("one.test", "/", "no task");
+            X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", root);
             panal("route renew https://web.test/").must();
             for (String machine : MACHINES) {
                 Eventually.asserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
-                        .isNotEqualTo(former));
+                        .isNotEqualTo(previous));
             }
             restartDaemon("b", "KILL");
             restartDaemon("c", "TERM");
             docker("service update -d --no-resolve-image --label-add=io.panal.https=two.test:80 one")
                     .must();
-            awaitAnswer("two.test", "/", "no task");
+            awaitResponse("two.test", "/", "no task");
             assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
 
             List<TlsClient> kept = List.of(
@@ -439,14 +439,14 @@ class HttpsIT {
                 client.post("/slow=0");
             }
             create("long", "--label=io.panal.https=long.test:8080").must();
-            awaitAnswer("long.test", "/held", "held 0");
+            awaitResponse("long.test", "/held", "held 0");
             Map<String, CompletableFuture<Ran>> held = Stream.of("b", "c")
                     .collect(Collectors.toMap(
                             machine -> machine,
                             machine -> CompletableFuture.supplyAsync(
                                     () -> curl(machine, root, "https://long.test/hold", "-d", "x", "-m", "120"),
                                     Thread::startVirtualThread)));
-            awaitAnswer("long.test", "/held", "held 2");
+            awaitResponse("long.test", "/held", "held 2");
             // These are more than the spare backends.
             create(
                             "many",
@@ -455,11 +455,11 @@ class HttpsIT {
                                             .mapToObj(n -> "many.test/%d:%d".formatted(n, n))
                                             .collect(Collectors.joining(",")))
                     .must();
-            awaitAnswer("many.test", "/60", "no task");
+            awaitResponse("many.test", "/60", "no task");
             assertThat(processes.get()).isNotEqualTo(first);
             docker("service update -d --no-resolve-image --label-add=io.panal.https=web.test/moved:80 one")
                     .must();
-            awaitAnswer("web.test", "/moved", "no task");
+            awaitResponse("web.test", "/moved", "no task");
             for (TlsClient client : kept) {
                 try (client) {
                     assertThat(client.send("GET", "/moved", ""))
@@ -469,7 +469,7 @@ class HttpsIT {
             }
             curl("a", root, "https://long.test/release=4000").must();
             docker("service scale -d long=0").must();
-            held.forEach((machine, answer) -> assertThat(answer.join().said())
+            held.forEach((machine, response) -> assertThat(response.join().said())
                     .as("a request in the former process of %s, to a task that must stop", machine)
                     .contains("released"));
             assertThat(place.inside("b", "cat /var/lib/panal/https/access.log")
@@ -504,7 +504,7 @@ class HttpsIT {
         place.inside("c", "rm /run/panal/https/*.pem; kill -KILL $(%s)".formatted(HAPROXY))
                 .must();
         place.inside("a", "kill -STOP $(%s)".formatted(HAPROXY)).must();
-        awaitAnswer("web.test", "/", "web");
+        awaitResponse("web.test", "/", "web");
 
         place.inside("b", """
                 daemon=$(pgrep -o -x java); kill -STOP $daemon; kill -KILL $(%s)
@@ -512,7 +512,7 @@ class HttpsIT {
         awaitListed("Warning: node b: .* port 80/tcp is in use by busybox");
         Eventually.asserted(() -> assertThat(panal("doctor").out()).contains("WRONG  routes: node b"));
         place.inside("b", "pkill -x busybox").must();
-        awaitAnswer("web.test", "/", "web");
+        awaitResponse("web.test", "/", "web");
 
         place.inside("b", "pkill -f '^cat /proc/'").must();
         Eventually.asserted(() -> {
@@ -550,8 +550,8 @@ class HttpsIT {
                         .must())
                 .contains("https://a.example.com leads to own_a");
 
-        awaitAnswer(files.resolve("own.crt"), "https://a.example.com/", "no task");
-        awaitAnswer("web.test", "/", "web");
+        awaitResponse(files.resolve("own.crt"), "https://a.example.com/", "no task");
+        awaitResponse("web.test", "/", "web");
         assertThat(docker("secret rm own_tls").err()).contains("in use by the following service: own_a");
         docker("service rm own_a weak").must();
     }
@@ -568,8 +568,8 @@ class HttpsIT {
                 .must();
         awaitListed("staff.test .* the auth service login is not found");
         create("login", "--replicas=1").must();
-        awaitAnswer("staff.test", "/", "needs a password");
-        awaitAnswer("ana:secret@staff.test", "/", "sign in");
+        awaitResponse("staff.test", "/", "needs a password");
+        awaitResponse("ana:secret@staff.test", "/", "sign in");
         Eventually.asserted(() -> assertThat(curl("c", root, "https://ana:secret@staff.test/", "-b", "user=ana")
                         .out())
                 .contains("\"x-user\":\"ana\""));
@@ -602,11 +602,11 @@ class HttpsIT {
 
         panal("route settings --traefik-labels").must();
 
-        awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
+        awaitResponse("blog.test", "/", "\"name\":\"blog\"");
         awaitListed("\\(no route\\) +admin .*no service defines the middleware password");
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
-        awaitAnswer("blog.test", "/admin", "no task");
+        awaitResponse("blog.test", "/admin", "no task");
         docker("service rm blog admin inner").must();
     }
 
@@ -648,22 +648,22 @@ class HttpsIT {
             place.inside(leader, "pkill -KILL -x java").must();
             place.inside(validated, "nft delete table ip slow").must();
 
-            awaitAnswer(pebble.root(), "https://shop.example.net/", "no task");
+            awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
             assertThat(pebble.count("Added order")).isEqualTo(1);
             assertThat(pebble.count("Issued certificate")).isEqualTo(1);
             assertThat(pebble.count("renewalInfo")).isPositive();
 
             Eventually.asserted(() -> panal("route ls").must());
-            X509Certificate former = TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root());
+            X509Certificate previous = TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root());
             panal("route renew shop.example.net").must();
             Eventually.asserted(
                     () -> assertThat(TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root()))
-                            .isNotEqualTo(former));
+                            .isNotEqualTo(previous));
 
             docker("service rm shop").must();
             create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80")
                     .must();
-            awaitAnswer(pebble.root(), "https://shop.example.net/", "no task");
+            awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
             assertThat(pebble.count("Issued certificate")).isEqualTo(2);
         } finally {
             docker("service rm shop");
@@ -685,7 +685,7 @@ class HttpsIT {
         Supplier<String> replicas =
                 () -> docker("service ls -f name=lazy --format {{.Replicas}}").must();
         panal(deploy).must();
-        awaitAnswer("lazy.test", "/", "url");
+        awaitResponse("lazy.test", "/", "url");
         Eventually.is("its tasks", "", () -> docker("service ps -q lazy_web").must());
         awaitListed("lazy.test .* asleep");
         assertThat(panal("stack diff --resolve-image=never -c %s lazy".formatted(file))

@@ -50,7 +50,7 @@ class IngressIT {
                         "-c",
                         SERVE)
                 .must();
-        Set<String> first = awaitAnswers("old", place.address("old"), 3);
+        Set<String> first = awaitResponses("old", place.address("old"), 3);
 
         String token =
                 place.docker("old", "swarm", "join-token", "-q", "worker").must();
@@ -60,7 +60,7 @@ class IngressIT {
 
         for (String machine : List.of("old", "new")) {
             for (String address : List.of(place.address("old"), place.address("new"), "127.0.0.1", "[::1]")) {
-                assertThat(awaitAnswers(machine, address, 10)).containsAll(first);
+                assertThat(awaitResponses(machine, address, 10)).containsAll(first);
             }
         }
         assertThat(place.docker(
@@ -89,7 +89,7 @@ class IngressIT {
     /// Waits until thirty requests in a row succeed, and all tasks answer some of them.
     ///
     /// @return the tasks' host names
-    private Set<String> awaitAnswers(String machine, String address, int tasks) {
+    private Set<String> awaitResponses(String machine, String address, int tasks) {
         Set<String> names = new HashSet<>();
         Eventually.asserted(() -> {
             String script = "for i in $(seq 30); do curl -gsSf --max-time 2 http://%s:8000/ || exit; done";

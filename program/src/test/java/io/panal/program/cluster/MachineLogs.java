@@ -53,7 +53,7 @@ public final class MachineLogs implements TestExecutionExceptionHandler {
         List<String> kept = new ArrayList<>();
         for (String line : lines) {
             String text = line.substring(line.indexOf(' ') + 1);
-            if (kept.reversed().stream().limit(REPEAT_DISTANCE).noneMatch(former -> former.endsWith(text))) {
+            if (kept.reversed().stream().limit(REPEAT_DISTANCE).noneMatch(previous -> previous.endsWith(text))) {
                 kept.add(line);
             }
         }

@@ -252,10 +252,10 @@ class MembershipIT {
         Eventually.asserted(() -> assertThat(ask(machine, words)).contains(parts));
     }
 
-    private void awaitNode(String node, String wanted) {
+    private void awaitNode(String node, String expected) {
         Eventually.is(
                 node,
-                wanted,
+                expected,
                 () -> place.panal(
                                 "one",
                                 "node",

@@ -77,11 +77,11 @@ abstract class OnOneLab {
         return Map.of("MACHINE_STORAGE_PATH", place.storage().toString());
     }
 
-    void awaitReplicas(String manager, String service, String wanted) {
+    void awaitReplicas(String manager, String service, String expected) {
         place.panal(manager, "service", "inspect", service).must();
         Eventually.is(
                 service,
-                wanted,
+                expected,
                 () -> place.panal(manager, "service", "ls", "-f", "name=" + service, "--format", "{{.Replicas}}")
                         .out()
                         .strip());

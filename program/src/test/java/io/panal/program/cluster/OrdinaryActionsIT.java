@@ -158,7 +158,7 @@ class OrdinaryActionsIT {
 
     /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.
     private Ran rename() throws IOException {
-        String former = "shop_" + service;
+        String previous = "shop_" + service;
         service = service.equals("db") ? "database" : "db";
         if (chance.nextInt(3) == 0) {
             return deploy(service, mount, "--prune");
@@ -167,8 +167,8 @@ class OrdinaryActionsIT {
         Eventually.asserted(() -> assertThat(ran.said()
                         + place.panal("one", "service", "ps", "--no-trunc", "shop_" + service)
                                 .said())
-                .contains("docker service rm " + former));
-        client("service", "rm", former).must();
+                .contains("docker service rm " + previous));
+        client("service", "rm", previous).must();
         return ran.isWell() ? ran : deploy(service, mount);
     }
 
@@ -218,10 +218,10 @@ class OrdinaryActionsIT {
                     .matches("\\w+");
             JsonObject task = ask("inspect", ids);
             assertThat(task.text("Status.State")).as(task.text("Status.Err")).isEqualTo("running");
-            JsonObject wanted = ask("service", "inspect", name).tree("Spec.TaskTemplate.ContainerSpec");
+            JsonObject desired = ask("service", "inspect", name).tree("Spec.TaskTemplate.ContainerSpec");
             List.of("Mounts", "Env")
                     .forEach(field ->
-                            assertThat(task.at("Spec.ContainerSpec." + field)).isEqualTo(wanted.at(field)));
+                            assertThat(task.at("Spec.ContainerSpec." + field)).isEqualTo(desired.at(field)));
             found.add(task);
         });
         return found.getLast();

@@ -55,9 +55,9 @@ class PackageIT {
         run(FRESH, "--boot", server, "true");
         Path home = folder.resolve("server").resolve("root").resolve("root");
         Files.move(made, home.resolve("panal.deb"));
-        String former = System.getenv().getOrDefault("PANAL_FORMER_PACKAGE", "");
-        if (!former.isEmpty()) {
-            Files.copy(Path.of(former), home.resolve("former.deb"));
+        String previous = System.getenv().getOrDefault("PANAL_FORMER_PACKAGE", "");
+        if (!previous.isEmpty()) {
+            Files.copy(Path.of(previous), home.resolve("former.deb"));
         }
         Files.copy(Path.of("src", "test", "resources", "package-trial.sh"), home.resolve("trial.sh"));
         assertThat(run(FRESH, "--boot", server, "sh", "trial.sh")).endsWith("== clean");

@@ -44,10 +44,10 @@ final class Requests implements AutoCloseable {
                 socket.setSoTimeout(TIMEOUT_MILLIS);
                 socket.connect(server, TIMEOUT_MILLIS);
                 socket.getOutputStream().write(REQUEST);
-                String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                if (!answer.startsWith("HTTP/1.1 200 ")) {
+                String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (!response.startsWith("HTTP/1.1 200 ")) {
                     failures.add(
-                            "%s answered %s".formatted(server, answer.lines().findFirst()));
+                            "%s answered %s".formatted(server, response.lines().findFirst()));
                 }
             } catch (IOException failed) {
                 failures.add("%s: %s".formatted(server, failed));

@@ -89,10 +89,10 @@ final class ThreeManagers implements AutoCloseable {
         awaitReplicas(machine, "%1$d/%1$d".formatted(replicas));
     }
 
-    void awaitReplicas(String machine, String wanted) {
+    void awaitReplicas(String machine, String expected) {
         Eventually.is(
                 "the service",
-                wanted,
+                expected,
                 () -> place.panal(machine, "service", "ls", "--format", "{{.Replicas}}")
                         .out()
                         .strip());

@@ -181,13 +181,13 @@ class UsersIT {
                         case TASK -> task.replaceFirst(".*\\.", "");
                         case SERVICE, SECRET, CONFIG, NETWORK, VOLUME -> "blog_web";
                     };
-            var answer = send(client, route.replaceAll("\\{[^}]*}", name));
-            try (InputStream body = answer.body()) {
+            var response = send(client, route.replaceAll("\\{[^}]*}", name));
+            try (InputStream body = response.body()) {
                 if (refusal != 0) {
-                    softly.assertThat(answer.statusCode()).as(route).isEqualTo(refusal);
+                    softly.assertThat(response.statusCode()).as(route).isEqualTo(refusal);
                     continue;
                 }
-                softly.assertThat(answer.statusCode())
+                softly.assertThat(response.statusCode())
                         .as(route)
                         .isNotIn(401, 403, wouldAct || subject == Operation.Subject.NONE ? 0 : 404);
                 if (!user.equals("boss") && !route.matches(".*/(events|stats|export)")) {

@@ -15,21 +15,21 @@ record Wire(Path socket) {
     private static final int PIECE = 1 << 16;
 
     /// @param status 0 if the connection ended without an answer
-    record Answer(int status, String text) {}
+    record Response(int status, String text) {}
 
     static Wire to(Path socket) {
         return new Wire(socket);
     }
 
-    Answer get(String path) {
+    Response get(String path) {
         return send("GET %s HTTP/1.1\r\nHost: panal\r\nConnection: close\r\n\r\n".formatted(path));
     }
 
-    Answer post(String path, String body) {
+    Response post(String path, String body) {
         return request("POST", path, body);
     }
 
-    Answer request(String method, String path, String body) {
+    Response request(String method, String path, String body) {
         return send("""
                 %s %s HTTP/1.1\r
                 Host: panal\r
@@ -41,7 +41,7 @@ record Wire(Path socket) {
     }
 
     /// Announces a body, and sends it as long as the other side reads.
-    Answer flood(String path, long bytes) {
+    Response flood(String path, long bytes) {
         try (SocketChannel channel = open()) {
             write(channel, """
                     POST %s HTTP/1.1\r
@@ -74,7 +74,7 @@ record Wire(Path socket) {
         }
     }
 
-    Answer send(String bytes) {
+    Response send(String bytes) {
         try (SocketChannel channel = open()) {
             write(channel, bytes);
             return read(channel);
@@ -96,7 +96,7 @@ record Wire(Path socket) {
         }
     }
 
-    private static Answer read(SocketChannel channel) {
+    private static Response read(SocketChannel channel) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         ByteBuffer piece = ByteBuffer.allocate(PIECE);
         try {
@@ -109,6 +109,6 @@ record Wire(Path socket) {
             piece.clear();
         }
         String text = all.toString(StandardCharsets.UTF_8);
-        return new Answer(text.startsWith("HTTP/1.1 ") ? Integer.parseInt(text.substring(9, 12)) : 0, text);
+        return new Response(text.startsWith("HTTP/1.1 ") ? Integer.parseInt(text.substring(9, 12)) : 0, text);
     }
 }

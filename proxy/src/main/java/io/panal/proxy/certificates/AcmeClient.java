@@ -73,8 +73,8 @@ final class AcmeClient implements AutoCloseable {
         /// The time that the authority names for the next attempt.
         final transient Optional<Instant> retryAt;
 
-        RefusedException(String why, boolean endsOrder, Optional<Instant> retryAt) {
-            super(why);
+        RefusedException(String reason, boolean endsOrder, Optional<Instant> retryAt) {
+            super(reason);
             this.endsOrder = endsOrder;
             this.retryAt = retryAt;
         }
@@ -210,16 +210,16 @@ final class AcmeClient implements AutoCloseable {
 
     /// Opens an order, which issues nothing yet.
     ///
-    /// @param former the certificate of this authority that the new one replaces, which spares its rate limits
+    /// @param previous the certificate of this authority that the new one replaces, which spares its rate limits
     /// @param place the record for DNS-01; empty for HTTP-01
-    Certificate.Order order(String host, Optional<Certificate.Issued> former, Optional<Certificate.TxtRecord> place)
+    Certificate.Order order(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> place)
             throws IOException, InterruptedException {
         Order order = call(() -> {
-            if (former.isPresent() && hasRenewalInformation()) {
+            if (previous.isPresent() && hasRenewalInformation()) {
                 try {
                     return login().newOrder()
                             .domain(host)
-                            .replaces(first(former.get()))
+                            .replaces(first(previous.get()))
                             .create();
                 } catch (AcmeServerException refused) {
                     // An order that was given up may have replaced it already, or the authority has forgotten it.

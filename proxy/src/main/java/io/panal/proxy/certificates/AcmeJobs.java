@@ -3,8 +3,8 @@ package io.panal.proxy.certificates;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.store.View;
@@ -146,19 +146,19 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final class NotStoredException extends IOException {
         private static final long serialVersionUID = 1;
 
-        NotStoredException(String why) {
-            super(why);
+        NotStoredException(String reason) {
+            super(reason);
         }
     }
 
     /// @return the record with its new version
     private Certificate store(Certificate next) throws NotStoredException, InterruptedException {
-        Answer answer = log.submit(new Command.StoreCertificates(List.of(next), List.of()));
+        Response response = log.submit(new Command.StoreCertificates(List.of(next), List.of()));
         return log.view()
                 .certificates()
                 .find(next.id())
                 .filter(stored ->
-                        answer instanceof Answer.Done && stored.order().equals(next.order()))
-                .orElseThrow(() -> new NotStoredException(answer.toString()));
+                        response instanceof Response.Done && stored.order().equals(next.order()))
+                .orElseThrow(() -> new NotStoredException(response.toString()));
     }
 }

@@ -2,8 +2,8 @@ package io.panal.proxy.certificates;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Secret;
@@ -53,7 +53,7 @@ public final class CertificateIssuer implements AutoCloseable {
         View view();
 
         /// Returns when [#view] has the result.
-        Answer submit(Command command) throws InterruptedException;
+        Response submit(Command command) throws InterruptedException;
     }
 
     public CertificateIssuer(Log log) {
@@ -161,9 +161,9 @@ public final class CertificateIssuer implements AutoCloseable {
     }
 
     private void submit(Command command) throws IOException, InterruptedException {
-        Answer answer = log.submit(command);
-        if (!(answer instanceof Answer.Done)) {
-            throw new IOException(answer.toString());
+        Response response = log.submit(command);
+        if (!(response instanceof Response.Done)) {
+            throw new IOException(response.toString());
         }
     }
 

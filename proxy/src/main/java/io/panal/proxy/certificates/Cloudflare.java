@@ -30,7 +30,7 @@ final class Cloudflare implements DnsProvider {
     private static final String BASE = "CLOUDFLARE_BASE_URL";
     private static final String RESOLVER = "DNS_RESOLVER";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final int ANSWER_BYTES_MAX = 256 << 10;
+    private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
     private final String token;
     private final URI base;
@@ -111,8 +111,8 @@ final class Cloudflare implements DnsProvider {
         HttpResponse.BodyHandler<InputStream> whole = HttpResponse.BodyHandlers.limiting(
                 _ -> HttpResponse.BodySubscribers.mapping(
                         HttpResponse.BodySubscribers.ofByteArray(), ByteArrayInputStream::new),
-                ANSWER_BYTES_MAX);
-        JsonNode answer;
+                RESPONSE_BYTES_MAX);
+        JsonNode response;
         try (var web = new WebClient(Outside.ofProcess(), TIMEOUT)) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
                     .header("Authorization", "Bearer " + token)
@@ -123,7 +123,7 @@ final class Cloudflare implements DnsProvider {
                                     ? HttpRequest.BodyPublishers.noBody()
                                     : HttpRequest.BodyPublishers.ofByteArray(Codec.JSON.write(body)))
                     .build();
-            answer = Codec.JSON.parse(web.send(request, WebClient.Trust.SYSTEM, whole, end::isOver)
+            response = Codec.JSON.parse(web.send(request, WebClient.Trust.SYSTEM, whole, end::isOver)
                     .body()
                     .readAllBytes());
         } catch (IOException | Codec.Malformed | IllegalArgumentException failed) {
@@ -132,10 +132,10 @@ final class Cloudflare implements DnsProvider {
                             + Objects.requireNonNullElse(failed.getMessage(), "no connection"),
                     failed);
         }
-        if (!answer.path("success").asBoolean(false)) {
+        if (!response.path("success").asBoolean(false)) {
             throw new IOException("Cloudflare refuses: "
-                    + answer.path("errors").path(0).path("message").asString("it gives no reason"));
+                    + response.path("errors").path(0).path("message").asString("it gives no reason"));
         }
-        return answer.path("result");
+        return response.path("result");
     }
 }

@@ -2,8 +2,8 @@ package io.panal.proxy.certificates;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
@@ -34,7 +34,7 @@ public final class Credentials {
     }
 
     /// Why the swarm may not have the secrets that its new settings name. Asks no server.
-    public static Optional<Answer> refusal(Command command, View view) {
+    public static Optional<Response> refusal(Command command, View view) {
         try {
             if (command instanceof Command.UpdateCluster update) {
                 var settings = new HttpsSettings(update.spec().labels());
@@ -45,7 +45,7 @@ public final class Credentials {
             }
             return Optional.empty();
         } catch (IOException wrong) {
-            return Optional.of(new Answer.Refused(String.valueOf(wrong.getMessage())));
+            return Optional.of(new Response.Refused(String.valueOf(wrong.getMessage())));
         }
     }
 
@@ -68,7 +68,7 @@ public final class Credentials {
         return InetSocketAddress.createUnresolved(address.getHost(), address.getPort() < 0 ? 53 : address.getPort());
     }
 
-    IOException wrong(String why) {
-        return new IOException("secret %s %s".formatted(secret, why));
+    IOException wrong(String reason) {
+        return new IOException("secret %s %s".formatted(secret, reason));
     }
 }

@@ -56,18 +56,18 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     /// @return empty also if the server does not know, or refers to another
     private static Optional<Message> ask(Resolver resolver, Name name, int type) {
         return send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, type, DClass.IN)))
-                .filter(answer -> answer.getRcode() == Rcode.NOERROR || answer.getRcode() == Rcode.NXDOMAIN)
-                .filter(answer -> answer.getHeader().getFlag(Flags.AA)
-                        || answer.getHeader().getFlag(Flags.RA));
+                .filter(response -> response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN)
+                .filter(response -> response.getHeader().getFlag(Flags.AA)
+                        || response.getHeader().getFlag(Flags.RA));
     }
 
     private Optional<Message> ask(Name name, int type) throws IOException {
-        Optional<Message> answer = first.isEmpty() ? Optional.empty() : ask(resolver(first.get()), name, type);
-        return answer.or(() -> ask(new ExtendedResolver(), name, type));
+        Optional<Message> response = first.isEmpty() ? Optional.empty() : ask(resolver(first.get()), name, type);
+        return response.or(() -> ask(new ExtendedResolver(), name, type));
     }
 
-    private static <T> List<T> records(Optional<Message> answer, Class<T> type) {
-        return answer.stream()
+    private static <T> List<T> records(Optional<Message> response, Class<T> type) {
+        return response.stream()
                 .flatMap(message -> message.getSection(Section.ANSWER).stream())
                 .filter(type::isInstance)
                 .map(type::cast)
@@ -90,8 +90,8 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     /// An answer without a record names the zone too (RFC 2308, 3).
     Name zoneOf(Name name) throws IOException {
         return ask(name, Type.SOA).stream()
-                .flatMap(answer -> Stream.concat(
-                        answer.getSection(Section.ANSWER).stream(), answer.getSection(Section.AUTHORITY).stream()))
+                .flatMap(response -> Stream.concat(
+                        response.getSection(Section.ANSWER).stream(), response.getSection(Section.AUTHORITY).stream()))
                 .filter(record -> record.getType() == Type.SOA)
                 .map(record -> record.getName())
                 .findFirst()
@@ -120,10 +120,10 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     /// Whether a server answers with authority, and without this record. The authority passes over a silent one
     /// too.
     static boolean lacks(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
-        Optional<Message> answer = ask(resolver(server), Name.fromString(record.name()), Type.TXT)
+        Optional<Message> response = ask(resolver(server), Name.fromString(record.name()), Type.TXT)
                 .filter(message -> message.getHeader().getFlag(Flags.AA));
-        return answer.isPresent()
-                && records(answer, TXTRecord.class).stream()
+        return response.isPresent()
+                && records(response, TXTRecord.class).stream()
                         .noneMatch(txt -> txt.getStrings().contains(record.value()));
     }
 }

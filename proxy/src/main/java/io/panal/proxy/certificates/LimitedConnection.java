@@ -14,7 +14,7 @@ import org.shredzone.acme4j.connector.HttpConnector;
 /// A connection of acme4j whose answers have a limited size, because they are read into the leader's memory.
 final class LimitedConnection extends DefaultConnection {
     /// A chain of certificates has a few kilobytes.
-    private static final long ANSWER_BYTES_MAX = 256 << 10;
+    private static final long RESPONSE_BYTES_MAX = 256 << 10;
 
     LimitedConnection(HttpConnector connector) {
         super(connector);
@@ -26,7 +26,7 @@ final class LimitedConnection extends DefaultConnection {
         content.accept(request);
         try {
             lastResponse = httpClient.send(
-                    request.build(), BodyHandlers.limiting(BodyHandlers.ofInputStream(), ANSWER_BYTES_MAX));
+                    request.build(), BodyHandlers.limiting(BodyHandlers.ofInputStream(), RESPONSE_BYTES_MAX));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the authority answered");

@@ -22,7 +22,7 @@ import java.util.concurrent.Executors;
 /// Fetches a test token through a host name, as the authority will. A failure here costs none of its few attempts.
 record NameCheck(String host, View view) {
     private static final int TIMEOUT_MILLIS = 3000;
-    private static final int ANSWER_BYTES_MAX = 4096;
+    private static final int RESPONSE_BYTES_MAX = 4096;
 
     /// With a swarm's first route, HAProxy is still starting.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(8);
@@ -106,9 +106,11 @@ record NameCheck(String host, View view) {
                     .write("GET /.well-known/acme-challenge/%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                             .formatted(token, host)
                             .getBytes(StandardCharsets.US_ASCII));
-            String answer =
-                    new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.ISO_8859_1);
-            return answer.contains(token + "." + view.issuer().orElseThrow().thumbprint()) ? Reply.RIGHT : Reply.WRONG;
+            String response =
+                    new String(socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.ISO_8859_1);
+            return response.contains(token + "." + view.issuer().orElseThrow().thumbprint())
+                    ? Reply.RIGHT
+                    : Reply.WRONG;
         } catch (IOException _) {
             return Reply.NONE;
         }

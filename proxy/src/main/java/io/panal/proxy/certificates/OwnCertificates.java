@@ -1,7 +1,7 @@
 package io.panal.proxy.certificates;
 
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Secret;
 import io.panal.core.model.ServiceSpec;
@@ -24,7 +24,7 @@ public final class OwnCertificates {
 
     /// Why a service may not have the certificate that its label names. Core cannot read certificates, so the manager
     /// that receives the command calls this; secrets never change.
-    public static Optional<Answer> refusal(Command command, View view) {
+    public static Optional<Response> refusal(Command command, View view) {
         Optional<ServiceSpec> spec = switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update when !update.rollback() -> Optional.of(update.spec());
@@ -40,7 +40,7 @@ public final class OwnCertificates {
             }
             return Optional.empty();
         } catch (IOException wrong) {
-            return Optional.of(new Answer.Refused(String.valueOf(wrong.getMessage())));
+            return Optional.of(new Response.Refused(String.valueOf(wrong.getMessage())));
         }
     }
 

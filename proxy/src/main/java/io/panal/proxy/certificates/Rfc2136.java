@@ -54,16 +54,16 @@ final class Rfc2136 implements DnsProvider {
     private void send(Update update) throws IOException {
         Resolver resolver = DnsLookups.resolver(server);
         resolver.setTSIGKey(key);
-        Message answer = DnsLookups.send(resolver, update)
+        Message response = DnsLookups.send(resolver, update)
                 .orElseThrow(
                         () -> new IOException("the name server %s does not answer".formatted(server.getHostString())));
-        if (answer.getRcode() != Rcode.NOERROR) {
+        if (response.getRcode() != Rcode.NOERROR) {
             throw new IOException(
                     "%s refuses to change %s (%s): check the key's name, algorithm and rights, and the clocks"
                             .formatted(
                                     server.getHostString(),
                                     update.getQuestion().getName(),
-                                    Rcode.string(answer.getRcode())));
+                                    Rcode.string(response.getRcode())));
         }
     }
 }

@@ -30,7 +30,7 @@ record AccessLog(Path file) {
         return file;
     }
 
-    private Path former() {
+    private Path previous() {
         return file.resolveSibling(file.getFileName() + ".1");
     }
 
@@ -39,7 +39,7 @@ record AccessLog(Path file) {
         if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
             try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 try {
-                    Files.copy(file, former(), StandardCopyOption.REPLACE_EXISTING);
+                    Files.copy(file, previous(), StandardCopyOption.REPLACE_EXISTING);
                 } finally {
                     channel.truncate(0);
                 }
@@ -50,7 +50,7 @@ record AccessLog(Path file) {
     /// The last lines, oldest first.
     List<String> tail(int count) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Path part : List.of(former(), file)) {
+        for (Path part : List.of(previous(), file)) {
             if (count > 0 && Files.exists(part)) {
                 try (InputStream in = Files.newInputStream(part)) {
                     long skipped = in.skip(Math.max(0, Files.size(part) - TAIL_BYTES));

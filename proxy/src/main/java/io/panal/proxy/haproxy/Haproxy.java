@@ -80,20 +80,20 @@ final class Haproxy {
 
     /// @return the servers that get no more requests from now on
     /// @throws IOException with the reason for the user
-    Set<Layout.Server> match(Sites wanted) throws IOException, InterruptedException {
-        if (wanted.routes().isEmpty()) {
+    Set<Layout.Server> match(Sites desired) throws IOException, InterruptedException {
+        if (desired.routes().isEmpty()) {
             remove();
             return Set.of();
         }
         files.create();
         refused.entrySet()
                 .removeIf(certificate ->
-                        !certificate.getValue().equals(wanted.certificates().get(certificate.getKey())));
+                        !certificate.getValue().equals(desired.certificates().get(certificate.getKey())));
         while (true) {
             try {
-                return matchAll(wanted.withoutCertificates(refused.keySet()));
+                return matchAll(desired.withoutCertificates(refused.keySet()));
             } catch (HaproxyProcess.CertificateRefusedException failed) {
-                var certificate = wanted.certificates().entrySet().stream()
+                var certificate = desired.certificates().entrySet().stream()
                         .filter(entry -> files.certificate(entry.getKey()).endsWith(failed.file)
                                 && Files.exists(files.certificate(entry.getKey()))
                                 && !refused.containsKey(entry.getKey()))
@@ -108,27 +108,27 @@ final class Haproxy {
         }
     }
 
-    private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
-        Optional<Layout> former = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
-        Layout next = layout().next(wanted, writeCertificates(wanted.certificates()), Instant.now());
+    private Set<Layout.Server> matchAll(Sites desired) throws IOException, InterruptedException {
+        Optional<Layout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
+        Layout next = layout().next(desired, writeCertificates(desired.certificates()), Instant.now());
         // Requests under the former rules are still on their way.
         Map<String, List<String>> both = new HashMap<>(layout().passwords());
         both.putAll(next.passwords());
         passwords.serve(both);
         // Before the change, so that no request waits unheard.
-        counter.follow(former.isPresent() ? next : Layout.NONE, process.hasPredecessors());
-        if (former.equals(Optional.of(next))) {
+        counter.follow(previous.isPresent() ? next : Layout.NONE, process.hasPredecessors());
+        if (previous.equals(Optional.of(next))) {
             return Set.of();
         }
         layout = Optional.empty();
         files.forgetLayout();
         Set<Layout.Server> present = next.servers();
-        Set<Layout.Server> gone = former.orElse(Layout.NONE).servers();
+        Set<Layout.Server> gone = previous.orElse(Layout.NONE).servers();
         gone.removeAll(present);
-        if (former.isPresent()
-                && former.get().backends().size() == next.backends().size()
-                && former.get().settings().equals(next.settings())
-                && isChanged(former.get(), next, wanted)) {
+        if (previous.isPresent()
+                && previous.get().backends().size() == next.backends().size()
+                && previous.get().settings().equals(next.settings())
+                && isChanged(previous.get(), next, desired)) {
             retired.removeAll(present);
             retired.addAll(gone);
         } else {
@@ -141,9 +141,9 @@ final class Haproxy {
     }
 
     /// @return false if HAProxy has refused a step; a reload does them all
-    private boolean isChanged(Layout former, Layout next, Sites wanted) throws InterruptedException {
+    private boolean isChanged(Layout previous, Layout next, Sites desired) throws InterruptedException {
         try {
-            socket.change(former, next, wanted.certificates());
+            socket.change(previous, next, desired.certificates());
             return true;
         } catch (IOException failed) {
             if (Thread.interrupted()) {
@@ -162,16 +162,16 @@ final class Haproxy {
     }
 
     /// @return a digest for each host
-    private Map<String, String> writeCertificates(Map<String, String> wanted) throws IOException {
+    private Map<String, String> writeCertificates(Map<String, String> desired) throws IOException {
         Set<String> gone = new HashSet<>(written.keySet());
         layout.ifPresent(known -> gone.addAll(known.certificates().keySet()));
-        gone.removeAll(wanted.keySet());
+        gone.removeAll(desired.keySet());
         for (String host : gone) {
             Files.deleteIfExists(files.certificate(host));
             written.remove(host);
         }
         Map<String, String> digests = new TreeMap<>();
-        for (var certificate : wanted.entrySet()) {
+        for (var certificate : desired.entrySet()) {
             String host = certificate.getKey();
             String pem = certificate.getValue();
             Written known = written.get(host);

@@ -163,12 +163,12 @@ record HaproxyFiles(Path directory) {
     }
 
     /// Writes all but the certificates.
-    void write(Layout wanted) throws IOException {
-        var text = new StringBuilder(head(wanted.settings()));
-        for (int number = 0; number < wanted.backends().size(); number++) {
+    void write(Layout desired) throws IOException {
+        var text = new StringBuilder(head(desired.settings()));
+        for (int number = 0; number < desired.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
                 text.append("\nbackend ").append(protocol.backend(number)).append(" from tasks\n");
-                for (String address : wanted.backends().get(number).servers()) {
+                for (String address : desired.backends().get(number).servers()) {
                     text.append("    server ").append(protocol.server(address)).append('\n');
                 }
             }
@@ -178,14 +178,14 @@ record HaproxyFiles(Path directory) {
         for (String map : Layout.MAPS) {
             Files.write(
                     directory.resolve(map),
-                    wanted.map(map).entrySet().stream()
+                    desired.map(map).entrySet().stream()
                             .map(entry -> entry.getKey() + " " + entry.getValue())
                             .toList());
         }
-        Files.write(directory.resolve("trusted.list"), wanted.settings().trustedProxies());
+        Files.write(directory.resolve("trusted.list"), desired.settings().trustedProxies());
         Files.write(
                 certificateList(),
-                wanted.certificates().keySet().stream().map(this::listed).toList());
+                desired.certificates().keySet().stream().map(this::listed).toList());
     }
 
     /// The line that serves a certificate for exactly one name, whatever other names it has.

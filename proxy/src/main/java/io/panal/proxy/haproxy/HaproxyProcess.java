@@ -52,8 +52,8 @@ final class HaproxyProcess {
         /// The name of the certificate's file.
         final String file;
 
-        CertificateRefusedException(String file, String why) {
-            super(why);
+        CertificateRefusedException(String file, String reason) {
+            super(reason);
             this.file = file;
         }
     }
@@ -131,13 +131,13 @@ final class HaproxyProcess {
                 "-db",
                 "-f",
                 files.configuration().toString()));
-        Optional<ProcessHandle> former = new HaproxySocket(files).process();
-        if (former.isPresent()) {
+        Optional<ProcessHandle> previous = new HaproxySocket(files).process();
+        if (previous.isPresent()) {
             command.addAll(List.of(
                     "-x",
                     files.socket().toString(),
                     "-sf",
-                    Long.toString(former.get().pid())));
+                    Long.toString(previous.get().pid())));
         } else if (isRunning()) {
             throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the former ones");
         } else {
@@ -153,8 +153,8 @@ final class HaproxyProcess {
         Process started = builder.start();
         startAppender(started.toHandle());
         started.getInputStream().close();
-        awaitAnswer(started);
-        former.ifPresent(predecessors::add);
+        awaitResponse(started);
+        previous.ifPresent(predecessors::add);
         current = Optional.of(started.toHandle());
         silence = Optional.empty();
         isHung = false;
@@ -213,7 +213,7 @@ final class HaproxyProcess {
         }
     }
 
-    private void awaitAnswer(Process started) throws IOException, InterruptedException {
+    private void awaitResponse(Process started) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
         // A question that reaches the former process as it stops gets no answer.
         while (new HaproxySocket(files, Duration.ofSeconds(1))
@@ -224,11 +224,11 @@ final class HaproxyProcess {
                 String alerts = Files.readAllLines(files.messages(), StandardCharsets.ISO_8859_1).stream()
                         .filter(line -> !line.startsWith("[NOTICE]") && !line.startsWith("[WARNING]"))
                         .collect(Collectors.joining(" "));
-                String why = "HAProxy does not start: " + Printable.line(alerts, 500);
+                String reason = "HAProxy does not start: " + Printable.line(alerts, 500);
                 Matcher certificate = CERTIFICATE_FILE.matcher(alerts);
                 throw certificate.find()
-                        ? new CertificateRefusedException(certificate.group(), why)
-                        : new IOException(why);
+                        ? new CertificateRefusedException(certificate.group(), reason)
+                        : new IOException(reason);
             }
             if (end.isOver()) {
                 started.destroyForcibly();

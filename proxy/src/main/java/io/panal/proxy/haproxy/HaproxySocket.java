@@ -52,15 +52,15 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(files.socket()));
             var question = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.UTF_8));
-            var answer = new ByteArrayOutputStream();
+            var response = new ByteArrayOutputStream();
             var piece = ByteBuffer.allocate(4096);
             while (!end.isOver() && !Thread.currentThread().isInterrupted()) {
                 channel.write(question);
                 int count = channel.read(piece.clear());
                 if (count < 0) {
-                    return answer.toString(StandardCharsets.UTF_8).strip();
+                    return response.toString(StandardCharsets.UTF_8).strip();
                 }
-                answer.write(piece.array(), 0, count);
+                response.write(piece.array(), 0, count);
                 if (count == 0) {
                     channel.register(
                             selector, SelectionKey.OP_READ | (question.hasRemaining() ? SelectionKey.OP_WRITE : 0));
@@ -73,10 +73,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
 
     /// @param successes any of them is a part of a good answer; without any, a good answer is empty
     private void run(String command, String... successes) throws IOException {
-        String answer = ask(command);
-        if (successes.length == 0 ? !answer.isEmpty() : Stream.of(successes).noneMatch(answer::contains)) {
-            throw new IOException(
-                    "HAProxy refused \"%s\": %s".formatted(command.split("[,\n]", 2)[0], Printable.line(answer, 300)));
+        String response = ask(command);
+        if (successes.length == 0 ? !response.isEmpty() : Stream.of(successes).noneMatch(response::contains)) {
+            throw new IOException("HAProxy refused \"%s\": %s"
+                    .formatted(command.split("[,\n]", 2)[0], Printable.line(response, 300)));
         }
     }
 
@@ -94,30 +94,30 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
 
     /// Adds before it removes, so that no request finds a route without its certificate or its tasks.
     ///
-    /// @param next has as many backends as `former`
+    /// @param next has as many backends as `previous`
     /// @param pems the certificates by host name
-    void change(Layout former, Layout next, Map<String, String> pems) throws IOException {
+    void change(Layout previous, Layout next, Map<String, String> pems) throws IOException {
         for (var certificate : next.certificates().entrySet()) {
-            String known = former.certificates().get(certificate.getKey());
+            String known = previous.certificates().get(certificate.getKey());
             if (!certificate.getValue().equals(known)) {
                 serve(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
             }
         }
 
-        Set<Layout.Server> had = former.servers();
+        Set<Layout.Server> had = previous.servers();
         Set<Layout.Server> has = next.servers();
         for (Layout.Server server : has) {
             if (!had.remove(server)) {
                 add(server);
             }
         }
-        changeMaps(former, next);
+        changeMaps(previous, next);
         for (Layout.Server server : had) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
                 run("disable server " + name(protocol, server));
             }
         }
-        for (String host : former.certificates().keySet()) {
+        for (String host : previous.certificates().keySet()) {
             if (!next.certificates().containsKey(host)) {
                 run(
                         "del ssl crt-list certificates.list "
@@ -129,10 +129,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// A guarded path comes before a shorter one and goes after it, so that the shorter never gets its requests.
-    private void changeMaps(Layout former, Layout next) throws IOException {
+    private void changeMaps(Layout previous, Layout next) throws IOException {
         for (String map : Layout.MAPS) {
             for (var entry : new TreeMap<>(next.map(map)).reversed().entrySet()) {
-                String known = former.map(map).get(entry.getKey());
+                String known = previous.map(map).get(entry.getKey());
                 if (!entry.getValue().equals(known)) {
                     run("%s map %s %s %s"
                             .formatted(known == null ? "add" : "set", map, entry.getKey(), entry.getValue()));
@@ -140,7 +140,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             }
         }
         for (String map : Layout.MAPS.reversed()) {
-            for (String key : new TreeSet<>(former.map(map).keySet())) {
+            for (String key : new TreeSet<>(previous.map(map).keySet())) {
                 if (!next.map(map).containsKey(key)) {
                     run("del map %s %s".formatted(map, key));
                 }
@@ -205,10 +205,10 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
             Map<String, Integer> numbers = new HashMap<>();
             some.forEach(number ->
                     HaproxyFiles.PROTOCOLS.forEach(protocol -> numbers.put(protocol.backend(number), number)));
-            String answer = ask(numbers.keySet().stream()
+            String response = ask(numbers.keySet().stream()
                     .map("show stat %s 2 -1"::formatted)
                     .collect(Collectors.joining(";")));
-            answer.lines()
+            response.lines()
                     .map(line -> line.split(",", TOTAL_COLUMN + 2))
                     .filter(columns -> columns.length > TOTAL_COLUMN + 1 && numbers.containsKey(columns[0]))
                     .forEach(columns -> counts.merge(
@@ -227,8 +227,8 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     boolean delete(Layout.Server server) throws IOException {
         boolean isGone = true;
         for (var protocol : HaproxyFiles.PROTOCOLS) {
-            String answer = ask("del server " + name(protocol, server));
-            isGone &= answer.contains("Server deleted") || answer.contains("No such server");
+            String response = ask("del server " + name(protocol, server));
+            isGone &= response.contains("Server deleted") || response.contains("No such server");
         }
         return isGone;
     }

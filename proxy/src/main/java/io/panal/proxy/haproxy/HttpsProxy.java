@@ -167,7 +167,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final class Loop {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
         private final Deque<Drain> drains = new ArrayDeque<>();
-        private Optional<Sites> wanted = Optional.empty();
+        private Optional<Sites> desired = Optional.empty();
         private Optional<Deadline> retry = Optional.empty();
         private Deadline tidying = Deadline.after(RETRY);
         private boolean isOpen;
@@ -176,9 +176,9 @@ public final class HttpsProxy implements AutoCloseable {
             while (true) {
                 openFirewall();
                 Optional<Order> order = take(drains.isEmpty() ? LOOK_AGAIN : LOOK_AGAIN_WHILE_DRAINING);
-                boolean isNew = order.isPresent() && !order.map(Order::sites).equals(wanted);
-                wanted = order.map(Order::sites).or(() -> wanted);
-                boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isWanted() && !haproxy.isRunning());
+                boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
+                desired = order.map(Order::sites).or(() -> desired);
+                boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
                 order.ifPresent(
                         current -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), current.done())));
@@ -188,21 +188,21 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
-        private boolean isWanted() {
-            return wanted.filter(sites -> sites.routes().isEmpty()).isEmpty();
+        private boolean isNeeded() {
+            return desired.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
 
         private Set<Layout.Server> match() throws InterruptedException {
             Set<Layout.Server> gone = Set.of();
             try {
-                if (wanted.isPresent()) {
-                    gone = haproxy.match(wanted.get());
+                if (desired.isPresent()) {
+                    gone = haproxy.match(desired.get());
                 } else {
                     haproxy.revive();
                 }
                 applied = haproxy.layout();
                 // Without orders and without a known layout, nothing can start.
-                retry = isWanted() && !haproxy.isRunning() ? Optional.of(Deadline.after(RETRY)) : Optional.empty();
+                retry = isNeeded() && !haproxy.isRunning() ? Optional.of(Deadline.after(RETRY)) : Optional.empty();
                 report(
                         haproxy.refusedHosts().isEmpty()
                                 ? ""
@@ -224,7 +224,7 @@ public final class HttpsProxy implements AutoCloseable {
 
         private void openFirewall() {
             // Another program's ports must not be opened for it.
-            boolean isServing = isWanted() && haproxy.isRunning();
+            boolean isServing = isNeeded() && haproxy.isRunning();
             if (isServing != isOpen) {
                 isOpen = isServing;
                 listeners.listens(NodeListeners.Purpose.HTTP, isServing ? Optional.of(80) : Optional.empty());

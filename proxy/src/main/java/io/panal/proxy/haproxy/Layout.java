@@ -73,13 +73,13 @@ record Layout(
     /// The layout for other sites. It has more backends only if the spare ones do not suffice.
     ///
     /// @param digests the digests of the certificates, by host name
-    Layout next(Sites wanted, Map<String, String> digests, Instant now) {
+    Layout next(Sites desired, Map<String, String> digests, Instant now) {
         List<Backend> next = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         // A backend that becomes spare in this step still has its former routes while the new ones are added.
         Deque<Integer> spare = new ArrayDeque<>();
         for (Backend backend : backends) {
-            List<String> servers = wanted.servers().get(backend.target());
+            List<String> servers = desired.servers().get(backend.target());
             if (servers != null) {
                 numbers.put(backend.target(), next.size());
             } else if (backend.target().isEmpty()) {
@@ -87,35 +87,35 @@ record Layout(
             }
             next.add(servers == null ? Backend.SPARE : new Backend(backend.target(), servers));
         }
-        int missing = wanted.servers().size() - numbers.size() - spare.size();
+        int missing = desired.servers().size() - numbers.size() - spare.size();
         for (int more = missing > 0
-                        ? missing + Math.max(SPARE_MIN, wanted.servers().size() / 4)
+                        ? missing + Math.max(SPARE_MIN, desired.servers().size() / 4)
                         : 0;
                 more > 0;
                 more--) {
             spare.add(next.size());
             next.add(Backend.SPARE);
         }
-        wanted.servers()
+        desired.servers()
                 .forEach((target, servers) ->
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
-        return new Layout(next, nextMaps(wanted, numbers, now), digests, wanted.passwords(), wanted.settings());
+        return new Layout(next, nextMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
     }
 
-    private Map<String, Map<String, String>> nextMaps(Sites wanted, Map<String, Integer> numbers, Instant now) {
+    private Map<String, Map<String, String>> nextMaps(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> targets = new TreeMap<>();
         Map<String, String> rules = new TreeMap<>();
         Map<String, String> routes = new TreeMap<>();
         numbers.forEach((target, number) -> targets.put(target, "b" + number));
-        wanted.routes().forEach((key, site) -> {
+        desired.routes().forEach((key, site) -> {
             site.rules().addTo(rules);
             routes.put(key, targets.get(site.target()) + site.rules().suffix());
         });
         return Map.of(
                 AWAITED,
-                nextWaits(wanted, numbers, now),
+                nextWaits(desired, numbers, now),
                 CHALLENGES,
-                wanted.challenges(),
+                desired.challenges(),
                 TARGETS,
                 targets,
                 RULES,
@@ -129,7 +129,7 @@ record Layout(
     }
 
     /// Nobody waits for a service that has had no ready task yet. Its port may have changed.
-    private Map<String, String> nextWaits(Sites wanted, Map<String, Integer> numbers, Instant now) {
+    private Map<String, String> nextWaits(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
             Backend backend = backends.get(number);
@@ -143,7 +143,7 @@ record Layout(
             }
         }
         Map<String, String> next = new TreeMap<>();
-        wanted.awaited()
+        desired.awaited()
                 .forEach((target, isOnDemand) -> Optional.ofNullable(
                                 isOnDemand ? ON_DEMAND : byService.get(Sites.service(target)))
                         .ifPresent(until -> next.put("b" + numbers.get(target), until)));

@@ -24,17 +24,17 @@ final class LineServer {
     private static final int QUESTION_BYTES_MAX = 1024;
 
     private final Path socket;
-    private final UnaryOperator<String> answers;
+    private final UnaryOperator<String> responder;
     private Optional<Thread> thread = Optional.empty();
 
-    LineServer(Path socket, UnaryOperator<String> answers) {
+    LineServer(Path socket, UnaryOperator<String> responder) {
         this.socket = socket;
-        this.answers = answers;
+        this.responder = responder;
     }
 
     /// Safe to repeat.
-    void listen(boolean isWanted) throws IOException {
-        if (!isWanted) {
+    void listen(boolean isNeeded) throws IOException {
+        if (!isNeeded) {
             stop();
         } else if (thread.filter(Thread::isAlive).isEmpty() || !Files.exists(socket)) {
             stop();
@@ -60,7 +60,7 @@ final class LineServer {
     private void run(ServerSocketChannel server) {
         try (server) {
             while (true) {
-                answer(server.accept());
+                respond(server.accept());
             }
         } catch (IOException failed) {
             if (!Thread.currentThread().isInterrupted()) {
@@ -72,13 +72,13 @@ final class LineServer {
         }
     }
 
-    private void answer(SocketChannel haproxy) {
+    private void respond(SocketChannel haproxy) {
         try (haproxy) {
             var question = ByteBuffer.allocate(QUESTION_BYTES_MAX);
             while (haproxy.read(question) > 0) {
                 String line = new String(question.array(), 0, question.position(), ISO_8859_1);
                 if (line.endsWith("\n")) {
-                    haproxy.write(UTF_8.encode(answers.apply(line.strip()) + "\n"));
+                    haproxy.write(UTF_8.encode(responder.apply(line.strip()) + "\n"));
                     return;
                 }
             }

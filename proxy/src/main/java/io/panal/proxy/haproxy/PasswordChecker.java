@@ -38,10 +38,10 @@ final class PasswordChecker {
 
     /// Listens as long as there are passwords.
     ///
-    /// @param wanted lines of htpasswd, by their digest
-    void serve(Map<String, List<String>> wanted) throws IOException {
-        passwords = wanted;
-        server.listen(!wanted.isEmpty());
+    /// @param desired lines of htpasswd, by their digest
+    void serve(Map<String, List<String>> desired) throws IOException {
+        passwords = desired;
+        server.listen(!desired.isEmpty());
     }
 
     /// Roughly the time of the slowest hash: 80 µs for a round of bcrypt, and 2 µs for one of SHA-crypt.

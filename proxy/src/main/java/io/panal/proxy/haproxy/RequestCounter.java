@@ -67,9 +67,9 @@ public final class RequestCounter {
         List<Layout.Backend> backends = layout.backends();
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
-            Waiting former =
+            Waiting previous =
                     waiting.put(target, new Waiting(Integer.parseInt(parts.group(2)), Deadline.after(REMEMBERED)));
-            if (former == null || former.forgotten().isOver()) {
+            if (previous == null || previous.forgotten().isOver()) {
                 listener.run();
             }
         }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 ///
 /// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
 final class TaskPorts {
-    private static final int ANSWER_MILLIS = 200;
+    private static final int RESPONSE_MILLIS = 200;
     private static final int PORTS_SHOWN_MAX = 5;
 
     /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
@@ -53,14 +53,14 @@ final class TaskPorts {
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
                         new TaskPort(id(task), port),
-                        taskPort -> listening.contains(taskPort) ? Optional.empty() : why(task, port));
+                        taskPort -> listening.contains(taskPort) ? Optional.empty() : reason(task, port));
                 for (Route route : service.routes()) {
-                    reason.apply(task.port(route)).ifPresent(why -> closed.putIfAbsent(route.name(), why));
+                    reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
                 }
                 for (int port : service.authPorts()) {
                     reason.apply(port)
-                            .ifPresent(why -> asking(services, service.name(), port)
-                                    .forEach(route -> closed.putIfAbsent(route.name(), why)));
+                            .ifPresent(text -> asking(services, service.name(), port)
+                                    .forEach(route -> closed.putIfAbsent(route.name(), text)));
                 }
             }
         }
@@ -82,7 +82,7 @@ final class TaskPorts {
         return task.name().substring(task.name().lastIndexOf('.') + 1);
     }
 
-    private Optional<String> why(NetworkOrders.Backend task, int port) {
+    private Optional<String> reason(NetworkOrders.Backend task, int port) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
             Set<Integer> ports = sockets.listeningPorts();
             if (ports.contains(port) || !refuses(task.ip(), port)) {
@@ -108,7 +108,7 @@ final class TaskPorts {
     /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
     private static boolean refuses(String address, int port) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
+            socket.connect(new InetSocketAddress(address, port), RESPONSE_MILLIS);
             return false;
         } catch (ConnectException _) {
             return true;

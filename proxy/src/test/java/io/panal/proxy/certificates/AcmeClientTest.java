@@ -123,11 +123,11 @@ class AcmeClientTest {
         }
     }
 
-    private HttpsServer authority(HttpHandler answer) throws IOException {
+    private HttpsServer authority(HttpHandler response) throws IOException {
         HttpsServer server = HttpsServer.create(new InetSocketAddress("localhost", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(
                 Optional.of(TlsContexts.keys(Pem.certificates(pem), Pem.key(pem))), TlsContexts.trustingAnyone())));
-        server.createContext("/", answer);
+        server.createContext("/", response);
         server.start();
         return server;
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
@@ -146,11 +146,11 @@ class DnsChallengesTest implements CertificateIssuer.Log {
     }
 
     @Override
-    public Answer submit(Command command) {
+    public Response submit(Command command) {
         Certificate next = ((Command.StoreCertificates) command).put().getFirst();
         next.order().flatMap(Certificate.Order::record).ifPresent(logged::add);
         put(next);
-        return new Answer.Done("", 0, List.of());
+        return new Response.Done("", 0, List.of());
     }
 
     private void put(Stored<?> object) {
@@ -175,7 +175,7 @@ class DnsChallengesTest implements CertificateIssuer.Log {
 
     /// The issuer of the new certificate, or why there is none.
     private String obtain(String host) throws Exception {
-        Certificate present = view.certificates().find(new Id<>(host)).orElse(Certificate.wanted(host));
+        Certificate present = view.certificates().find(new Id<>(host)).orElse(Certificate.requested(host));
         new AcmeJobs(view, this)
                 .obtain(new CertificatePlan.Job(
                         present, new CertificateSource.Acme(view.httpsSettings().directory())));

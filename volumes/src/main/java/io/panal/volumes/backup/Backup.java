@@ -62,11 +62,11 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return tags.stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()));
     }
 
-    /// @param wanted at least eight digits of an id
+    /// @param requested at least eight digits of an id
     /// @return empty also if several begin so
-    public static Optional<Backup> among(List<Backup> backups, String wanted) {
+    public static Optional<Backup> among(List<Backup> backups, String requested) {
         List<Backup> found = backups.stream()
-                .filter(backup -> wanted.length() >= 8 && backup.id().startsWith(wanted))
+                .filter(backup -> requested.length() >= 8 && backup.id().startsWith(requested))
                 .toList();
         return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }

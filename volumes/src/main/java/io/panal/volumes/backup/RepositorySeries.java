@@ -48,11 +48,11 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
 
     Found find(String tag, String snapshot) throws IOException, InterruptedException {
         List<Found> all = all(tag);
-        Backup wanted = Backup.among(all.stream().map(Found::backup).toList(), snapshot)
+        Backup requested = Backup.among(all.stream().map(Found::backup).toList(), snapshot)
                 .orElseThrow(() ->
                         new IOException("%s has no snapshot %.8s with the tag %s".formatted(first, snapshot, tag)));
         return all.stream()
-                .filter(found -> found.backup().equals(wanted))
+                .filter(found -> found.backup().equals(requested))
                 .findFirst()
                 .orElseThrow();
     }

@@ -35,7 +35,7 @@ public final class Restic implements Closeable {
     private static final Duration STUCK = Duration.ofMinutes(15);
 
     /// Parsed JSON can take twenty times as much memory as its text.
-    private static final long ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
+    private static final long RESPONSE_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
     private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
@@ -141,7 +141,7 @@ public final class Restic implements Closeable {
 
     private boolean exists() throws IOException, InterruptedException {
         try {
-            awaitAnswer();
+            awaitResponse();
             return true;
         } catch (Failure failure) {
             if (failure.kind != ResticFailure.MISSING) {
@@ -151,7 +151,7 @@ public final class Restic implements Closeable {
         }
     }
 
-    private void awaitAnswer() throws IOException, InterruptedException {
+    private void awaitResponse() throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(setup.silence());
         while (true) {
             try {
@@ -168,9 +168,9 @@ public final class Restic implements Closeable {
 
     /// The snapshots with a tag, oldest first. Reading takes no lock, so that of a dead node is no obstacle.
     List<Backup> list(String tag) throws IOException, InterruptedException {
-        String answer = runWatched(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
+        String response = runWatched(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
         return Codec.JSON
-                .read(answer.getBytes(StandardCharsets.UTF_8), JsonNode.class)
+                .read(response.getBytes(StandardCharsets.UTF_8), JsonNode.class)
                 .valueStream()
                 .map(each -> new Backup(
                         each.path("id").asString(),
@@ -294,7 +294,7 @@ public final class Restic implements Closeable {
                 "for file; do touch -r \"$file\" time && { fallocate -d \"$file\"; touch -r time \"$file\"; }; done";
         List<String> words = new ArrayList<>(List.of("find", tree.toString(), "-type", "f", "-size", "+1M"));
         words.addAll(List.of("!", "-perm", "/111", "-exec", "sh", "-c", script, "sh", "{}", "+"));
-        try (var find = new ResticProcess(words, Map.of(), directory, ANSWER_BYTES)) {
+        try (var find = new ResticProcess(words, Map.of(), directory, RESPONSE_BYTES)) {
             boolean _ = find.await(Duration.ofDays(1));
         }
     }
@@ -389,7 +389,7 @@ public final class Restic implements Closeable {
                 throw new Failure(ResticFailure.SILENT, restic.errors());
             }
             if (idle.isOver()) {
-                awaitAnswer();
+                awaitResponse();
                 idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
             }
         }
@@ -434,7 +434,7 @@ public final class Restic implements Closeable {
     }
 
     private ResticProcess start(List<String> words, Path directory) throws IOException {
-        return start(words, directory, ANSWER_BYTES);
+        return start(words, directory, RESPONSE_BYTES);
     }
 
     private ResticProcess start(List<String> words, Path directory, long mostBytes) throws IOException {

@@ -89,14 +89,14 @@ public final class SwarmBackups {
         return series.list(TAG);
     }
 
-    /// @param wanted an id; empty for the newest
-    public Backup find(String wanted) throws IOException, InterruptedException {
+    /// @param requested an id; empty for the newest
+    public Backup find(String requested) throws IOException, InterruptedException {
         List<Backup> all = list();
-        return (wanted.isEmpty() ? Backup.newest(all) : Backup.among(all, wanted))
+        return (requested.isEmpty() ? Backup.newest(all) : Backup.among(all, requested))
                 .orElseThrow(() -> new IOException(
                         all.isEmpty()
                                 ? "the repository has no backup of a swarm: check RESTIC_REPOSITORY"
-                                : (wanted.isEmpty()
+                                : (requested.isEmpty()
                                                 ? "the repository has backups of several swarms, as after a drill: name a snapshot."
                                                 : "the repository has no such snapshot:")
                                         + " `panal swarm restore --list FILE` shows them"));
@@ -108,9 +108,9 @@ public final class SwarmBackups {
     public View read(Backup backup, ImageReader images, Path scratch) throws IOException, InterruptedException {
         try (var restic = new Restic(series.find(TAG, backup.id()).repository(), series.setup())) {
             View view = Snapshot.read(restic.read(backup, FILE));
-            List<String> wanted = backup.tags(IMAGE).toList();
-            for (Backup image : wanted.isEmpty() ? List.<Backup>of() : restic.list(IMAGES)) {
-                Optional<String> name = image.tag(IMAGE).filter(wanted::contains);
+            List<String> requested = backup.tags(IMAGE).toList();
+            for (Backup image : requested.isEmpty() ? List.<Backup>of() : restic.list(IMAGES)) {
+                Optional<String> name = image.tag(IMAGE).filter(requested::contains);
                 if (name.isPresent()) {
                     try {
                         restic.restore(image, Files.createDirectories(scratch), _ -> {});

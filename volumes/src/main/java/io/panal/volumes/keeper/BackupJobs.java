@@ -49,28 +49,28 @@ final class BackupJobs {
     ///
     /// @return the results so far
     List<VolumeReports.Report> follow(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
-        Map<String, List<VolumeOrder>> wanted = new TreeMap<>();
+        Map<String, List<VolumeOrder>> desired = new TreeMap<>();
         for (VolumeOrder order : orders) {
             if (order.role() instanceof VolumeOrder.Own ownership) {
                 ownership
                         .backup()
                         .map(VolumeOrder.Backup::run)
                         .or(() -> ownership.check().map(VolumeOrder.Check::run))
-                        .ifPresent(id -> wanted.computeIfAbsent(id, _ -> new ArrayList<>())
+                        .ifPresent(id -> desired.computeIfAbsent(id, _ -> new ArrayList<>())
                                 .add(order));
             }
         }
-        wanted.values().removeIf(jobOrders -> !jobOrders.stream().allMatch(isKept));
+        desired.values().removeIf(jobOrders -> !jobOrders.stream().allMatch(isKept));
         runs.forEach((id, run) -> {
-            if (!wanted.containsKey(id)) {
+            if (!desired.containsKey(id)) {
                 run.job().cancel();
             }
         });
         runs.entrySet()
-                .removeIf(each -> !wanted.containsKey(each.getKey())
+                .removeIf(each -> !desired.containsKey(each.getKey())
                         && !each.getValue().job().isRunning());
         List<VolumeReports.Report> reports = new ArrayList<>();
-        wanted.forEach((id, jobOrders) -> {
+        desired.forEach((id, jobOrders) -> {
             Run run = runs.get(id);
             if (run != null) {
                 jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));

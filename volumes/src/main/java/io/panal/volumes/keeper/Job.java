@@ -30,9 +30,9 @@ final class Job {
             try {
                 news = Optional.of(work.run(latest -> news = Optional.of(latest)));
             } catch (IOException | RuntimeException failed) {
-                String why = failed instanceof IOException ? String.valueOf(failed.getMessage()) : failed.toString();
-                LOG.log(WARNING, () -> "work on a volume failed id=%s reason=%s".formatted(id, why));
-                news = Optional.of(new VolumeReports.Failed(id, why));
+                String reason = failed instanceof IOException ? String.valueOf(failed.getMessage()) : failed.toString();
+                LOG.log(WARNING, () -> "work on a volume failed id=%s reason=%s".formatted(id, reason));
+                news = Optional.of(new VolumeReports.Failed(id, reason));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }

@@ -88,7 +88,7 @@ final class Senders {
 
     /// @param order allows the request
     /// @throws IOException if a container runs with the volume that would not follow it
-    VolumeKeeper.Answer answer(VolumeOrder order, Request request) throws IOException {
+    VolumeKeeper.Response respond(VolumeOrder order, Request request) throws IOException {
         String name = order.name();
         copies.refuseRunning(
                 name,
@@ -106,10 +106,10 @@ final class Senders {
 
     /// Ends all other moves, without waiting.
     ///
-    /// @param wanted directories of [VolumeCopies#outgoing]
-    void keepOnly(Set<Path> wanted) {
+    /// @param desired directories of [VolumeCopies#outgoing]
+    void keepOnly(Set<Path> desired) {
         sendings.forEach((scratch, sending) -> {
-            if (!wanted.contains(scratch) && sendings.remove(scratch, sending)) {
+            if (!desired.contains(scratch) && sendings.remove(scratch, sending)) {
                 Thread _ = Thread.ofVirtual().name("volume-sent").start(sending::close);
             }
         });

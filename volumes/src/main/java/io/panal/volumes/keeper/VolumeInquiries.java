@@ -56,25 +56,25 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
     }
 
     /// @param error empty if the node has answered
-    public record Answer(List<Backup> backups, List<Copy> copies, String error) {
-        public Answer {
+    public record Response(List<Backup> backups, List<Copy> copies, String error) {
+        public Response {
             backups = List.copyOf(backups);
             copies = List.copyOf(copies);
             error = Printable.line(error);
         }
     }
 
-    public Answer answer(Question question) throws InterruptedException {
+    public Response respond(Question question) throws InterruptedException {
         try {
             return switch (question) {
                 case Snapshots snapshots -> {
                     List<Backup> all = snapshots.read(setup);
-                    yield new Answer(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "");
+                    yield new Response(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "");
                 }
-                case Copies(String volume) -> new Answer(List.of(), copies(volume), "");
+                case Copies(String volume) -> new Response(List.of(), copies(volume), "");
             };
         } catch (IOException failed) {
-            return new Answer(List.of(), List.of(), String.valueOf(failed.getMessage()));
+            return new Response(List.of(), List.of(), String.valueOf(failed.getMessage()));
         }
     }
 

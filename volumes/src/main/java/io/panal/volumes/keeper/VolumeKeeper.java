@@ -60,7 +60,7 @@ public final class VolumeKeeper implements AutoCloseable {
     private final Senders senders;
     private final VolumeUpkeep upkeep;
     private final BackupJobs backups;
-    private final Semaphore wanted = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
     private final AtomicLong begun = new AtomicLong();
     private final AtomicBoolean isUntold = new AtomicBoolean();
@@ -69,7 +69,7 @@ public final class VolumeKeeper implements AutoCloseable {
     private Round latest = new Round(0, List.of(), Map.of());
 
     /// Sends a volume to the target of its move.
-    public interface Answer {
+    public interface Response {
         void send(Socket to) throws IOException, InterruptedException;
     }
 
@@ -112,7 +112,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// A named volume was created or removed. Does not block.
     public void changed() {
-        wanted.release();
+        wakeUps.release();
     }
 
     /// Call this before a task's container is removed: it may be the only sign that its own program has emptied a
@@ -131,8 +131,8 @@ public final class VolumeKeeper implements AutoCloseable {
             Round round = await(latest -> !(latest.owned().get(name) instanceof VolumeReports.Waiting), end);
             switch (round.owned().get(name)) {
                 case VolumeReports.Kept _ -> {}
-                case VolumeReports.Waiting(String why) ->
-                    throw new IOException("volume %s is not ready: %s".formatted(name, why));
+                case VolumeReports.Waiting(String reason) ->
+                    throw new IOException("volume %s is not ready: %s".formatted(name, reason));
                 case VolumeReports.Missing _ ->
                     throw new IOException("volume %s is missing on its node".formatted(name));
                 case null, default -> throw new IOException("volume %s no longer belongs to this node".formatted(name));
@@ -157,7 +157,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// @param text the target's request
     /// @throws IOException if no order allows it
-    public Answer answer(Id<Node> target, String text) throws IOException, InterruptedException {
+    public Response respond(Id<Node> target, String text) throws IOException, InterruptedException {
         Senders.Request request = Senders.Request.parse(text);
         Function<Round, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
                 .filter(order -> order.volume().equals(request.volume())
@@ -174,7 +174,7 @@ public final class VolumeKeeper implements AutoCloseable {
             throw new IOException(
                     "the source has no order to send this volume: check its connection to the managers, and try again");
         }
-        return senders.answer(found.get(), request);
+        return senders.respond(found.get(), request);
     }
 
     private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
@@ -187,8 +187,8 @@ public final class VolumeKeeper implements AutoCloseable {
         Duration pause = IDLE_PAUSE;
         try {
             while (true) {
-                boolean _ = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
-                int _ = wanted.drainPermits();
+                boolean _ = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                int _ = wakeUps.drainPermits();
                 long number = begun.incrementAndGet();
                 if (orders.isEmpty()) {
                     continue;

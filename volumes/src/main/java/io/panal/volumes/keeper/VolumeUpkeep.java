@@ -29,7 +29,7 @@ final class VolumeUpkeep {
 
     private final VolumeCopies copies;
     private final Map<String, Long> sizes = new ConcurrentHashMap<>();
-    private final Semaphore wanted = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
     private volatile List<String> pinned = List.of();
 
@@ -48,21 +48,21 @@ final class VolumeUpkeep {
     /// Something has changed, so the next rounds follow quickly.
     void follow(List<String> names) {
         pinned = names;
-        wanted.release();
+        wakeUps.release();
     }
 
     private void run(Predicate<Path> isNeeded, Runnable measured) {
         Duration pause = SOON;
         try {
             while (true) {
-                boolean isWanted = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
-                if (isWanted) {
+                boolean isRequested = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                if (isRequested) {
                     // The start of a task that has just moved goes first.
                     Thread.sleep(SOON);
-                    int _ = wanted.drainPermits();
+                    int _ = wakeUps.drainPermits();
                 }
                 Duration took = round(isNeeded, measured);
-                Duration next = isWanted ? SOON : Collections.min(List.of(pause.multipliedBy(2), SELDOM));
+                Duration next = isRequested ? SOON : Collections.min(List.of(pause.multipliedBy(2), SELDOM));
                 pause = Collections.max(List.of(next, took.multipliedBy(SHARE)));
             }
         } catch (InterruptedException _) {

@@ -65,8 +65,8 @@ final class FileReceiving {
         }
         arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
         wire.out.writeBoolean(comparison.isMissing);
-        wire.out.writeInt(comparison.wanted.size());
-        for (String path : comparison.wanted) {
+        wire.out.writeInt(comparison.requested.size());
+        for (String path : comparison.requested) {
             Entry.writePath(wire.out, path);
         }
     }
@@ -74,7 +74,7 @@ final class FileReceiving {
     private final class Comparison {
         private final boolean isRepair;
         private final boolean isBtrfs;
-        private final List<String> wanted = new ArrayList<>();
+        private final List<String> requested = new ArrayList<>();
 
         /// For all lists of this round. A small file that is missing or equal is in none.
         private final ListBudget budget = new ListBudget();
@@ -141,7 +141,7 @@ final class FileReceiving {
             if (!isLarge(entry)) {
                 budget.spend(entry.path());
             }
-            wanted.add(entry.path());
+            requested.add(entry.path());
         }
 
         private static boolean isLarge(Entry entry) {

@@ -55,13 +55,13 @@ final class FileSending implements AutoCloseable {
         }
         offer(isRepair);
         boolean isMissing = wire.in.readBoolean();
-        List<String> wanted = new ArrayList<>();
+        List<String> requested = new ArrayList<>();
         var budget = new ListBudget();
         for (int left = Wire.length(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
-            wanted.add(Entry.readPath(wire.in));
-            budget.spend(wanted.getLast());
+            requested.add(Entry.readPath(wire.in));
+            budget.spend(requested.getLast());
         }
-        for (String path : wanted) {
+        for (String path : requested) {
             Optional<FileHandle> found = tree.find(path);
             if (found.isPresent()) {
                 try (FileHandle file = found.get()) {

@@ -39,24 +39,24 @@ final class ClusterCopy {
     }
 
     /// @return the services that were not known before
-    Set<String> accept(Question question, List<JsonObject> answer) {
+    Set<String> accept(Question question, List<JsonObject> response) {
         switch (question.part()) {
-            case NODES -> acceptNodes(question, answer);
+            case NODES -> acceptNodes(question, response);
             case NETWORKS -> {
-                networks = Drawing.networks(answer);
+                networks = Drawing.networks(response);
                 drawn.clear();
             }
-            case TASKS -> acceptTasks(question, answer);
+            case TASKS -> acceptTasks(question, response);
             case SERVICES -> {
-                return acceptServices(question, answer);
+                return acceptServices(question, response);
             }
         }
         return Set.of();
     }
 
-    private void acceptNodes(Question question, List<JsonObject> answer) {
+    private void acceptNodes(Question question, List<JsonObject> response) {
         Map<String, ObjectNode> next = new LinkedHashMap<>(question instanceof Question.All ? Map.of() : nodes);
-        next.putAll(Drawing.nodes(answer));
+        next.putAll(Drawing.nodes(response));
         nodes = next;
         DownNodes before = down;
         down = DownNodes.of(nodes.values());
@@ -65,9 +65,9 @@ final class ClusterCopy {
         }
     }
 
-    private void acceptTasks(Question question, List<JsonObject> answer) {
+    private void acceptTasks(Question question, List<JsonObject> response) {
         Map<String, List<ListedTask>> listed =
-                answer.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
+                response.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
         Set<String> covered = covered(question, tasks.keySet());
         covered.addAll(listed.keySet());
         for (String service : covered) {
@@ -84,22 +84,22 @@ final class ClusterCopy {
     private List<ListedTask> withForgottenCrashes(String service, List<ListedTask> listed) {
         Set<String> ids = listed.stream().map(ListedTask::id).collect(Collectors.toSet());
         Stream<ListedTask> forgotten = tasks.getOrDefault(service, List.of()).stream()
-                .filter(task -> !task.isWanted() && !ids.contains(task.id()));
+                .filter(task -> !task.isDesired() && !ids.contains(task.id()));
         List<ListedTask> known = Stream.concat(listed.stream(), forgotten).toList();
         if (known.size() == listed.size()) {
             return listed;
         }
         Stream<ListedTask> kept = TaskSlot.of(services.getOrDefault(service, JsonObject.empty()), known).stream()
-                .filter(slot -> slot.head().isWanted() && !slot.isCounted())
+                .filter(slot -> slot.head().isDesired() && !slot.isCounted())
                 .flatMap(slot -> slot.crashed().stream().limit(MOST_CRASHES))
                 .filter(task -> !ids.contains(task.id()));
         return Stream.concat(listed.stream(), kept).toList();
     }
 
-    private Set<String> acceptServices(Question question, List<JsonObject> answer) {
+    private Set<String> acceptServices(Question question, List<JsonObject> response) {
         Set<String> gone = covered(question, services.keySet());
         Set<String> added = new HashSet<>();
-        for (JsonObject service : answer) {
+        for (JsonObject service : response) {
             String id = service.text("ID");
             gone.remove(id);
             drawn.remove(id);

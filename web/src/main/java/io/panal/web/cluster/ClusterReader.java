@@ -169,7 +169,8 @@ final class ClusterReader {
             case News.Changed(PicturePart part, String service)
             when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.hearOfLoop(service, now);
             case News.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
-            case News.Answered(Question question, List<JsonObject> answer) -> accept(current, question, answer, now);
+            case News.Answered(Question question, List<JsonObject> response) ->
+                accept(current, question, response, now);
             case News.Missed(Question.OfServices question) -> {
                 current.plan.answered(question, now);
                 for (String service : question.services()) {
@@ -190,10 +191,10 @@ final class ClusterReader {
         }
     }
 
-    private void accept(Visit current, Question question, List<JsonObject> answer, Duration now) {
+    private void accept(Visit current, Question question, List<JsonObject> response, Duration now) {
         boolean isFirst = !current.plan.isComplete();
         current.plan.answered(question, now);
-        Set<String> added = current.copy.accept(question, answer);
+        Set<String> added = current.copy.accept(question, response);
         if (!isFirst) {
             added.forEach(service -> current.plan.add(PicturePart.TASKS, service, now));
         }
@@ -212,13 +213,13 @@ final class ClusterReader {
 
     /// Closes the connections. The next step opens others.
     void leave(Duration now) {
-        Visit former = visit;
+        Visit previous = visit;
         visit = null;
         searchingSince = Optional.empty();
         nextSearch = now;
         managers.prefer(Optional.empty());
-        if (former != null) {
-            former.lookout.close();
+        if (previous != null) {
+            previous.lookout.close();
         }
     }
 

@@ -119,7 +119,7 @@ public final class ClusterWatch implements AutoCloseable {
         mailbox.drainTo(letters);
         Optional<Duration> trueAt = reader.trueAt();
         letters.forEach(this::accept);
-        boolean isAnswered = letters.stream().anyMatch(ClusterWatch::isAnswer);
+        boolean isAnswered = letters.stream().anyMatch(ClusterWatch::isResponse);
         if (isAnswered || nextTick.compareTo(now()) <= 0) {
             publish(reader.sighting(last, Instant.now()));
         }
@@ -129,7 +129,7 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    private static boolean isAnswer(Letter letter) {
+    private static boolean isResponse(Letter letter) {
         return letter instanceof Letter.Reported(ClusterReader.Report report)
                 && !(report instanceof ClusterReader.Report.From from && from.news() instanceof Lookout.News.Changed);
     }

@@ -55,19 +55,19 @@ public final class Deployment {
     }
 
     private void run(DaemonAddress manager, StackEditing.Accepted accepted) {
-        String why = "the server could not follow the deployment: see its log";
+        String reason = "the server could not follow the deployment: see its log";
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);
             Set<String> changed = stacks.apply(accepted);
             waits();
             stacks.await(accepted, changed);
-            why = "";
+            reason = "";
         } catch (CommandFailure | IOException failed) {
-            why = String.valueOf(failed.getMessage());
+            reason = String.valueOf(failed.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            ends(why);
+            ends(reason);
         }
     }
 
@@ -75,9 +75,9 @@ public final class Deployment {
         state = "waiting";
     }
 
-    private synchronized void ends(String why) {
-        state = why.isEmpty() ? "deployed" : "failed";
-        failure = why;
+    private synchronized void ends(String reason) {
+        state = reason.isEmpty() ? "deployed" : "failed";
+        failure = reason;
         endedAt = Instant.now().toString();
     }
 

@@ -47,7 +47,7 @@ final class Drawing {
         Optional<String> name =
                 service.tree("Spec.Mode").map().keySet().stream().findFirst();
         drawn.put("mode", name.map(Drawing::mode).orElse("replicated"));
-        drawn.put("wanted", health.wanted());
+        drawn.put("wanted", health.desired());
         drawn.put("running", health.running());
         drawn.put("completed", health.completed());
         drawn.put("condition", health.condition().word());

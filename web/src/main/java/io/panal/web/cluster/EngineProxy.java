@@ -29,7 +29,7 @@ public final class EngineProxy {
 
     private static final List<String> REQUEST_HEADERS =
             List.of("Accept", "Content-Type", "X-Registry-Auth", "X-Registry-Config");
-    private static final List<String> ANSWER_HEADERS =
+    private static final List<String> RESPONSE_HEADERS =
             List.of("Api-Version", "Docker-Experimental", "X-Docker-Container-Path-Stat");
     private static final int PART = 65_536;
 
@@ -47,14 +47,14 @@ public final class EngineProxy {
     /// @param target the engine's path and parameters, still escaped, such as `/services/web/logs?stdout=1`
     public static void pass(Exchange exchange, String target, DaemonAddress to) throws IOException {
         try (var engine = new HttpConnection(to)) {
-            Response answer = send(engine, exchange, target);
-            for (String name : ANSWER_HEADERS) {
-                String value = answer.headers().get(name.toLowerCase(Locale.ROOT));
+            Response response = send(engine, exchange, target);
+            for (String name : RESPONSE_HEADERS) {
+                String value = response.headers().get(name.toLowerCase(Locale.ROOT));
                 if (value != null) {
-                    exchange.answerHeader(name, value);
+                    exchange.responseHeader(name, value);
                 }
             }
-            reply(exchange, answer);
+            reply(exchange, response);
         } catch (IOException broken) {
             if (!exchange.isClientGone()) {
                 throw broken;
@@ -82,20 +82,20 @@ public final class EngineProxy {
         return engine.send(exchange.method(), target, headers.toString(), exchange.body(), bytes);
     }
 
-    private static void reply(Exchange exchange, Response answer) throws IOException {
-        Map<String, String> headers = answer.headers();
+    private static void reply(Exchange exchange, Response response) throws IOException {
+        Map<String, String> headers = response.headers();
         String type = headers.getOrDefault("content-type", "application/octet-stream");
-        if (answer.status() == 204
-                || answer.status() == 304
+        if (response.status() == 204
+                || response.status() == 304
                 || exchange.method().equals("HEAD")) {
-            exchange.respondEmpty(answer.status());
+            exchange.respondEmpty(response.status());
             return;
         }
         byte[] part = new byte[PART];
-        InputStream in = answer.body();
+        InputStream in = response.body();
         // The server completes the answer when this method returns. After a failure the client must not consider it
         // complete.
-        OutputStream out = exchange.stream(answer.status(), type);
+        OutputStream out = exchange.stream(response.status(), type);
         for (int count = in.read(part); count >= 0; count = in.read(part)) {
             out.write(part, 0, count);
             out.flush();

@@ -59,13 +59,13 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
     }
 
     /// Whether it holds its slot: the leader has neither replaced it nor given it up.
-    boolean isWanted() {
+    boolean isDesired() {
         return !UNWANTED.contains(json.text("DesiredState"));
     }
 
     /// Whether no node accepts it, or it waits for another service.
     boolean isHeldUp() {
-        return isWanted() && is("pending") && !error().isEmpty();
+        return isDesired() && is("pending") && !error().isEmpty();
     }
 
     /// The exit status, if its container has ended by itself.

@@ -48,7 +48,7 @@ final class Lookout implements AutoCloseable {
         /// @param service the id of the service or of the task's service; otherwise empty
         record Changed(PicturePart part, String service) implements News {}
 
-        record Answered(Question question, List<JsonObject> answer) implements News {}
+        record Answered(Question question, List<JsonObject> response) implements News {}
 
         /// One of the services has been removed.
         record Missed(Question.OfServices question) implements News {}
@@ -61,7 +61,7 @@ final class Lookout implements AutoCloseable {
     Lookout(DaemonAddress manager, BiConsumer<Lookout, News> told) {
         this.manager = manager;
         this.told = told;
-        questions.values().forEach(waiting -> threads.execute(() -> answer(waiting)));
+        questions.values().forEach(waiting -> threads.execute(() -> respond(waiting)));
     }
 
     /// Checks that a manager answers for its cluster.
@@ -88,18 +88,18 @@ final class Lookout implements AutoCloseable {
 
     /// Opens the stream of events. A former one ends when this one is open.
     void listen() {
-        Optional<Future<?>> former = listening;
-        listening = Optional.of(threads.submit(() -> listen(former)));
+        Optional<Future<?>> previous = listening;
+        listening = Optional.of(threads.submit(() -> listen(previous)));
     }
 
-    private void listen(Optional<Future<?>> former) {
+    private void listen(Optional<Future<?>> previous) {
         try (var connection = new HttpConnection(manager)) {
             Response stream = get(connection, EVENTS);
             told.accept(
                     this,
                     new News.Listening(
                             stream.headers().getOrDefault("server", "").startsWith("Panal/")));
-            former.ifPresent(other -> other.cancel(true));
+            previous.ifPresent(other -> other.cancel(true));
             Json.Sequence events = Json.sequence(stream.body());
             for (Object event = events.next(); event != null; event = events.next()) {
                 change(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
@@ -121,10 +121,10 @@ final class Lookout implements AutoCloseable {
         };
     }
 
-    private void answer(BlockingQueue<Question> waiting) {
+    private void respond(BlockingQueue<Question> waiting) {
         try (var connection = new HttpConnection(manager)) {
             while (true) {
-                told.accept(this, answer(connection, waiting.take()));
+                told.accept(this, respond(connection, waiting.take()));
             }
         } catch (IOException lost) {
             lose(lost);
@@ -133,7 +133,7 @@ final class Lookout implements AutoCloseable {
         }
     }
 
-    private static News answer(HttpConnection connection, Question question) throws IOException {
+    private static News respond(HttpConnection connection, Question question) throws IOException {
         try {
             return new News.Answered(
                     question,

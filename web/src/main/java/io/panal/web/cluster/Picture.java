@@ -23,8 +23,8 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
     }
 
     /// The same objects after a failed read.
-    Picture unreachable(String why) {
-        return new Picture(parts, Optional.of(why));
+    Picture unreachable(String reason) {
+        return new Picture(parts, Optional.of(reason));
     }
 
     /// The JSON for `picture` in docs/reference/play-api.md.

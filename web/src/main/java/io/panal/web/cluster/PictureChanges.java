@@ -175,8 +175,8 @@ final class PictureChanges {
     /// The object's current or last name.
     private String name(PicturePart part, String id) {
         ObjectNode known = after.picture().part(part).get(id);
-        ObjectNode former = before.picture().part(part).get(id);
-        return known != null ? text(known, "name") : former != null ? text(former, "name") : id;
+        ObjectNode previous = before.picture().part(part).get(id);
+        return known != null ? text(known, "name") : previous != null ? text(previous, "name") : id;
     }
 
     /// Pairs of old and new objects; reports removed ones.

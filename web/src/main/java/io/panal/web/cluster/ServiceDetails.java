@@ -37,7 +37,7 @@ public final class ServiceDetails {
     }
 
     /// What each node says to another task; Docker does not tell.
-    public static List<NodeReason> why(DaemonAddress manager, String service) throws IOException {
+    public static List<NodeReason> reasons(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             return found(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()
                     .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))

@@ -54,7 +54,7 @@ final class ServiceHealth {
 
     /// Replicas, or a job's completions. Unlike in `service ls`, a global service still wants its task on a node
     /// that is down, and one that was given up: otherwise the loss would read as `2/2`.
-    long wanted() {
+    long desired() {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("Replicated")) {
             return mode.number("Replicated.Replicas");
@@ -64,7 +64,7 @@ final class ServiceHealth {
                     ? mode.number("ReplicatedJob.TotalCompletions")
                     : Math.max(1, mode.number("ReplicatedJob.MaxConcurrent"));
         }
-        return count(slot -> slot.head().isWanted()
+        return count(slot -> slot.head().isDesired()
                 || slot.isGivenUp()
                 || (!isJob() && down.missed().contains(slot.head().node())));
     }
@@ -79,7 +79,7 @@ final class ServiceHealth {
     }
 
     private boolean runs(TaskSlot slot) {
-        return slot.tasks().stream().anyMatch(task -> task.isWanted() && task.is("running") && !down.isStranded(task));
+        return slot.tasks().stream().anyMatch(task -> task.isDesired() && task.is("running") && !down.isStranded(task));
     }
 
     private long count(Predicate<TaskSlot> filter) {
@@ -97,7 +97,7 @@ final class ServiceHealth {
         if (isJob()) {
             return ofJob();
         }
-        if (service.has("Spec.Mode.Replicated") && wanted() == 0) {
+        if (service.has("Spec.Mode.Replicated") && desired() == 0) {
             return Settings.ofService(service.strings("Spec.Labels"))
                                     .scalePolicy()
                                     .isPresent()
@@ -109,16 +109,16 @@ final class ServiceHealth {
             case "paused", "rollback_paused" -> ServiceCondition.PAUSED;
             case "updating", "rollback_started" ->
                 any(slot -> slot.head().isHeldUp()) ? ServiceCondition.WAITING : ServiceCondition.UPDATING;
-            default -> wanted() > 0 && running() >= wanted() ? ServiceCondition.HEALTHY : ofLacking();
+            default -> desired() > 0 && running() >= desired() ? ServiceCondition.HEALTHY : ofLacking();
         };
     }
 
     private ServiceCondition ofLacking() {
-        if (wanted() == 0 || any(slot -> slot.head().isHeldUp())) {
+        if (desired() == 0 || any(slot -> slot.head().isHeldUp())) {
             return ServiceCondition.WAITING;
         }
         // Before there were jobs, people ran a command once with a restart policy of `none` or `on-failure`.
-        if (count(TaskSlot::isGivenUp) >= wanted() && !any(slot -> slot.head().isWanted())) {
+        if (count(TaskSlot::isGivenUp) >= desired() && !any(slot -> slot.head().isDesired())) {
             return any(slot -> slot.head().hasFailed()) ? ServiceCondition.FAILED : ServiceCondition.COMPLETED;
         }
         return any(slot -> !runs(slot) && hasLost(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
@@ -139,21 +139,21 @@ final class ServiceHealth {
         if (any(slot -> slot.head().isHeldUp())) {
             return ServiceCondition.WAITING;
         }
-        if (any(slot -> slot.head().isWanted() && down.isStranded(slot.head()))) {
+        if (any(slot -> slot.head().isDesired() && down.isStranded(slot.head()))) {
             return ServiceCondition.DEGRADED;
         }
-        if (isScheduled && !any(slot -> slot.head().isWanted() && !slot.head().is("complete"))) {
+        if (isScheduled && !any(slot -> slot.head().isDesired() && !slot.head().is("complete"))) {
             return ServiceCondition.SCHEDULED;
         }
-        if (wanted() == 0 && service.has("Spec.Mode.GlobalJob")) {
+        if (desired() == 0 && service.has("Spec.Mode.GlobalJob")) {
             return ServiceCondition.WAITING;
         }
-        return completed() >= wanted() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
+        return completed() >= desired() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
     }
 
     /// The failures of the last minutes, and older ones from which the service has not recovered.
     Optional<Failures> failures() {
-        boolean isLacking = (isJob() ? completed() : running()) < wanted();
+        boolean isLacking = (isJob() ? completed() : running()) < desired();
         return slots.stream()
                 .flatMap(slot -> failures(slot, isLacking).stream())
                 .reduce(Failures::and);

@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 record Sighting(Picture picture, Map<String, ObjectNode> failures) {
     static final Sighting NONE = new Sighting(Picture.NONE, Map.of());
 
-    Sighting unreachable(String why) {
-        return new Sighting(picture.unreachable(why), failures);
+    Sighting unreachable(String reason) {
+        return new Sighting(picture.unreachable(reason), failures);
     }
 }

@@ -36,12 +36,12 @@ record TaskSlot(List<ListedTask> tasks) {
 
     /// The task that holds the slot or, without one, the newest.
     ListedTask head() {
-        return tasks.stream().filter(ListedTask::isWanted).findFirst().orElse(tasks.getFirst());
+        return tasks.stream().filter(ListedTask::isDesired).findFirst().orElse(tasks.getFirst());
     }
 
     /// Whether its last task has ended by itself, and the restart policy allows no other.
     boolean isGivenUp() {
-        return !head().isWanted() && head().hasEndedByItself();
+        return !head().isDesired() && head().hasEndedByItself();
     }
 
     /// The same rule as in `panal service why`: two tasks in a row ended early, and none has run for a minute
@@ -51,7 +51,7 @@ record TaskSlot(List<ListedTask> tasks) {
         boolean isStable =
                 head.is("running") && head.since().plus(Task.Pace.STABLE_RUN).isBefore(now);
         boolean isDone = head.is("complete") && head.json().text("DesiredState").equals("complete");
-        return head.isWanted() && !isStable && !isDone && crashes() > 1;
+        return head.isDesired() && !isStable && !isDone && crashes() > 1;
     }
 
     /// Whether the leader counts the crashes. Docker's does not, so only the tasks that it keeps can be counted.

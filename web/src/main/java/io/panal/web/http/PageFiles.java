@@ -54,7 +54,7 @@ public final class PageFiles {
 
     /// Answers with the file of that name, or with the page itself if there is no such file: the page handles its
     /// own paths.
-    public void answer(Exchange exchange) throws IOException {
+    public void respond(Exchange exchange) throws IOException {
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
             throw new HttpRefusal(405, "only GET is allowed here");
         }
@@ -65,13 +65,14 @@ public final class PageFiles {
         }
         String name = isFile ? exchange.path() : INDEX;
         Path file = Optional.ofNullable(files.get(name)).orElseThrow();
-        exchange.answerHeader("Content-Security-Policy", POLICY);
-        exchange.answerHeader("Referrer-Policy", "no-referrer");
+        exchange.responseHeader("Content-Security-Policy", POLICY);
+        exchange.responseHeader("Referrer-Policy", "no-referrer");
         // Except for the page itself, file names contain a hash of their content.
-        exchange.answerHeader("Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");
+        exchange.responseHeader(
+                "Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");
         String type = TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
         if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
-            exchange.answerHeader("Content-Encoding", "gzip");
+            exchange.responseHeader("Content-Encoding", "gzip");
             exchange.respond(200, type, compressed(file));
         } else {
             exchange.respond(200, type, Files.readAllBytes(file));

@@ -105,10 +105,10 @@ final class CourseReader {
                 scripts);
     }
 
-    private Optional<Script> script(JsonNode step, String key, String former, String where) throws IOException {
+    private Optional<Script> script(JsonNode step, String key, String previous, String where) throws IOException {
         Optional<String> file = string(step, key, where);
         if (file.isEmpty()) {
-            file = string(step, former, where);
+            file = string(step, previous, where);
         }
         if (file.isEmpty()) {
             return Optional.empty();

@@ -54,17 +54,17 @@ final class ScriptRun {
     }
 
     private String answered(String text) throws IOException {
-        Matcher wanted = ANSWER.matcher(text);
+        Matcher placeholder = ANSWER.matcher(text);
         StringBuilder answered = new StringBuilder();
-        while (wanted.find()) {
-            Ran ran = shell.run(wanted.group(1), wanted.group(2));
+        while (placeholder.find()) {
+            Ran ran = shell.run(placeholder.group(1), placeholder.group(2));
             if (ran.status() != 0) {
                 throw new CourseProblem(
-                        "%s: %s".formatted(wanted.group(2), ran.output().strip()));
+                        "%s: %s".formatted(placeholder.group(2), ran.output().strip()));
             }
-            wanted.appendReplacement(
+            placeholder.appendReplacement(
                     answered, Matcher.quoteReplacement(ran.output().strip()));
         }
-        return wanted.appendTail(answered).toString();
+        return placeholder.appendTail(answered).toString();
     }
 }

@@ -43,7 +43,7 @@ public final class MergedLogs {
 
     /// The parameters are `service` and `task`, each any number of times, and the engine's `since`, `tail` and
     /// `follow`.
-    public static void answer(Exchange exchange, DaemonAddress manager) throws IOException {
+    public static void respond(Exchange exchange, DaemonAddress manager) throws IOException {
         var logs = new MergedLogs(manager, exchange.query().isSet("follow"));
         List<RequestPath> paths = logs.paths(exchange);
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
@@ -102,8 +102,8 @@ public final class MergedLogs {
             } catch (RefusedException refused) {
                 messages.put(new LogMessage.Missing(String.valueOf(refused.getMessage())));
             } catch (IOException lost) {
-                String why = "the connection to the manager broke: " + lost.getMessage();
-                messages.put(follows ? new LogMessage.Broken(why) : new LogMessage.Missing(why));
+                String reason = "the connection to the manager broke: " + lost.getMessage();
+                messages.put(follows ? new LogMessage.Broken(reason) : new LogMessage.Missing(reason));
             }
             messages.put(new LogMessage.End(true));
         } catch (InterruptedException _) {

@@ -58,12 +58,12 @@ public record Engines(Machines machines) {
         DaemonAddress endpoint = endpoint(name);
         try (var engine = new EngineClient(() -> new HttpConnection(endpoint), ApiVersion.NEWEST.toString());
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<T> answer = scope.submit(() -> question.ask(engine));
+            Future<T> response = scope.submit(() -> question.ask(engine));
             try {
-                return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException silent) {
                 // The interrupt closes the request's socket.
-                answer.cancel(true);
+                response.cancel(true);
                 throw new IOException("the engine of %s does not answer".formatted(name), silent);
             } catch (ExecutionException failed) {
                 if (failed.getCause() instanceof IOException failure) {
@@ -71,7 +71,7 @@ public record Engines(Machines machines) {
                 }
                 throw new IllegalStateException("a request to an engine failed", failed.getCause());
             } catch (InterruptedException interrupted) {
-                answer.cancel(true);
+                response.cancel(true);
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while asking " + name);
             }

@@ -26,11 +26,11 @@ public record FaultSetting(String kind, int value) {
     }
 
     private FaultSetting within(int least, int most, int usual, String unit) throws HttpRefusal {
-        int wanted = value == 0 ? usual : value;
-        if (wanted < least || wanted > most) {
+        int requested = value == 0 ? usual : value;
+        if (requested < least || requested > most) {
             throw new HttpRefusal(400, "\"%s\" takes %d to %d %s".formatted(kind, least, most, unit));
         }
-        return new FaultSetting(kind, wanted);
+        return new FaultSetting(kind, requested);
     }
 
     /// Empty for faults that stop the machine, because they are not faults of a running machine.

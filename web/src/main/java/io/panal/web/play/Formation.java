@@ -43,7 +43,7 @@ final class Formation {
         void networkReady();
 
         /// False once the session is being closed.
-        boolean isWanted();
+        boolean isRequested();
     }
 
     Formation(Machines machines, MachineSubnet subnet, Allowance allowance, Witness witness) {
@@ -62,7 +62,7 @@ final class Formation {
         StartQueue.HOST.run(
                 () -> create(members, manager),
                 position -> witness.note(Kind.QUEUE.of("", Integer.toString(position))),
-                witness::isWanted);
+                witness::isRequested);
     }
 
     private void create(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
@@ -109,7 +109,7 @@ final class Formation {
     private void note(MachineName name, String step) {
         boolean isWaiting = step.startsWith(Machines.WAITING);
         witness.note((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
-        if (isWaiting && !witness.isWanted()) {
+        if (isWaiting && !witness.isRequested()) {
             // The wait holds the machine's lock, which the closing of the session needs.
             Thread.currentThread().interrupt();
         }

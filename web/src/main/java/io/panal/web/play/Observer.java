@@ -76,12 +76,12 @@ final class Observer {
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             var asked = new TreeMap<String, Future<Set<Integer>>>();
             running.forEach(name -> asked.put(name.text(), scope.submit(() -> published(name))));
-            for (var answer : asked.entrySet()) {
-                Set<Integer> ofMachine = answer.getValue().get();
-                if (roles.containsKey(answer.getKey())) {
+            for (var response : asked.entrySet()) {
+                Set<Integer> ofMachine = response.getValue().get();
+                if (roles.containsKey(response.getKey())) {
                     ofMachine.addAll(shared);
                 }
-                ports.put(answer.getKey(), List.copyOf(ofMachine));
+                ports.put(response.getKey(), List.copyOf(ofMachine));
             }
         } catch (ExecutionException broken) {
             throw new IllegalStateException("could not check a machine", broken.getCause());

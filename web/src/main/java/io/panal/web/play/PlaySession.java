@@ -193,29 +193,29 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 if the session has machines, or is being changed
     public void setUp(SessionTemplate template) throws IOException {
-        SessionTemplate wanted = template.checked(allowance.machines());
+        SessionTemplate requested = template.checked(allowance.machines());
         if (!machines.names().isEmpty()) {
             throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
         }
-        make(wanted.machines().size(), () -> form(wanted), () -> startOver(wanted));
+        make(requested.machines().size(), () -> form(requested), () -> startOver(requested));
     }
 
-    private void form(SessionTemplate wanted) throws IOException {
-        sessions.begin(record, wanted);
-        formation().make(wanted);
+    private void form(SessionTemplate requested) throws IOException {
+        sessions.begin(record, requested);
+        formation().make(requested);
         sessions.finish(record);
     }
 
-    private void startOver(SessionTemplate wanted) throws IOException {
-        replace(wanted);
+    private void startOver(SessionTemplate requested) throws IOException {
+        replace(requested);
         learn(now -> now.map(lesson -> LessonProgress.at(lesson.name(), 0)));
     }
 
     /// Offers to try again if an earlier process failed to form this session, or ended in the middle of it.
     public void recallFailure() throws IOException {
         sessions.unfinished(record)
-                .ifPresent(wanted ->
-                        work.recall("the server stopped before this session was ready", () -> startOver(wanted)));
+                .ifPresent(requested ->
+                        work.recall("the server stopped before this session was ready", () -> startOver(requested)));
     }
 
     /// Creates one machine in a separate thread.
@@ -228,11 +228,11 @@ public final class PlaySession {
         if (there.size() >= allowance.machines()) {
             throw new HttpRefusal(409, "a session has at most %d machines".formatted(allowance.machines()));
         }
-        String wanted = name.isEmpty() ? nextName(there) : name;
-        if (there.stream().anyMatch(each -> each.text().equalsIgnoreCase(wanted))) {
-            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(wanted));
+        String requested = name.isEmpty() ? nextName(there) : name;
+        if (there.stream().anyMatch(each -> each.text().equalsIgnoreCase(requested))) {
+            throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(requested));
         }
-        var member = SessionTemplate.Member.plain(wanted, role);
+        var member = SessionTemplate.Member.plain(requested, role);
         var _ = new SessionTemplate(
                         "one",
                         Map.of(),
@@ -247,8 +247,8 @@ public final class PlaySession {
             throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
         }
         make(1, () -> formation().add(List.of(member), manager), () -> {
-            if (machines.names().contains(MachineName.of(wanted))) {
-                remove(wanted);
+            if (machines.names().contains(MachineName.of(requested))) {
+                remove(requested);
             }
             claiming(
                     1,
@@ -256,25 +256,25 @@ public final class PlaySession {
                             .add(List.of(member), role.isEmpty() ? Optional.empty() : manager(states.running())));
         });
         sessions.finish(record);
-        return wanted;
+        return requested;
     }
 
     /// Replaces all machines by those of a template, in a separate thread.
     ///
     /// @param then work to do in the new machines
     public void renew(SessionTemplate template, Errand then) throws IOException {
-        SessionTemplate wanted = template.checked(allowance.machines());
+        SessionTemplate requested = template.checked(allowance.machines());
         Errand renewal = () -> {
-            replace(wanted);
+            replace(requested);
             then.run();
         };
         work.begin(renewal, renewal);
     }
 
-    private void replace(SessionTemplate wanted) throws IOException {
+    private void replace(SessionTemplate requested) throws IOException {
         work.tell(SessionStep.Kind.REMOVE.of("", ""));
         clear();
-        claiming(wanted.machines().size(), () -> form(wanted));
+        claiming(requested.machines().size(), () -> form(requested));
     }
 
     private static void claiming(int machines, Errand errand) throws IOException {
@@ -343,7 +343,7 @@ public final class PlaySession {
             }
 
             @Override
-            public boolean isWanted() {
+            public boolean isRequested() {
                 return !work.isClosing();
             }
         });
@@ -380,9 +380,9 @@ public final class PlaySession {
     }
 
     /// Causes a fault in a machine.
-    public void bring(String name, FaultSetting wanted) throws IOException {
+    public void bring(String name, FaultSetting requested) throws IOException {
         MachineName machine = machine(name);
-        FaultSetting fault = wanted.checked();
+        FaultSetting fault = requested.checked();
         switch (fault.kind()) {
             case "kill" -> machines.kill(machine, (_, _) -> {});
             case "stop" -> machines.stop(machine, (_, _) -> {});

@@ -31,8 +31,8 @@ public record SessionRecord(
         return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited, student);
     }
 
-    SessionRecord inviting(boolean wanted) {
-        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, wanted, student);
+    SessionRecord inviting(boolean desired) {
+        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, desired, student);
     }
 
     SessionRecord learning(Optional<LessonProgress> progress) {

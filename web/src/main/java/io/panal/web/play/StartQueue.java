@@ -30,20 +30,20 @@ final class StartQueue {
     ///
     /// @param waiting gets the position among those who wait, from 1
     /// @throws IOException also if the work is no longer wanted before its turn
-    void run(Errand work, IntConsumer waiting, BooleanSupplier isWanted) throws IOException {
+    void run(Errand work, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
         Object ticket = new Object();
         try {
-            await(ticket, waiting, isWanted);
+            await(ticket, waiting, isNeeded);
             work.run();
         } finally {
             leave(ticket);
         }
     }
 
-    private synchronized void await(Object ticket, IntConsumer waiting, BooleanSupplier isWanted) throws IOException {
+    private synchronized void await(Object ticket, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
         tickets.add(ticket);
         while (tickets.indexOf(ticket) >= places) {
-            if (!isWanted.getAsBoolean()) {
+            if (!isNeeded.getAsBoolean()) {
                 throw new IOException("the session was closed");
             }
             waiting.accept(tickets.indexOf(ticket) - places + 1);

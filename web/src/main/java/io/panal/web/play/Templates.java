@@ -126,9 +126,9 @@ public final class Templates {
     /// Stores a template, and replaces an own one with the same name.
     ///
     /// @throws HttpRefusal 409 if the program has one with this name, 400 if the template is invalid
-    public void save(SessionTemplate wanted) throws IOException {
+    public void save(SessionTemplate requested) throws IOException {
         // The template's name becomes a file name.
-        SessionTemplate template = wanted.checked(Integer.MAX_VALUE);
+        SessionTemplate template = requested.checked(Integer.MAX_VALUE);
         if (BUILT_IN.contains(template.name())) {
             throw new HttpRefusal(
                     409, "the program has a template \"%s\": choose another name".formatted(template.name()));

@@ -59,8 +59,8 @@ final class Work {
     }
 
     /// Reports work of an earlier process that has not succeeded.
-    synchronized void recall(String why, Errand again) {
-        note = why;
+    synchronized void recall(String reason, Errand again) {
+        note = reason;
         retry = Optional.of(again);
     }
 

@@ -59,8 +59,8 @@ final class Admission {
     }
 
     /// Admits only the students who have a session now, or everybody again.
-    synchronized void lock(boolean wanted) throws IOException {
-        if (!wanted) {
+    synchronized void lock(boolean desired) throws IOException {
+        if (!desired) {
             locked = Optional.empty();
         } else if (locked.isEmpty()) {
             locked = Optional.of(playground.all().stream()

@@ -20,9 +20,9 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         for (String method : EngineProxy.METHODS) {
             router.on(method, access.path() + "/engine/{path...}", this::engine);
         }
-        router.on("GET", access.path() + "/logs", call -> MergedLogs.answer(call.exchange(), access.manager(call)));
+        router.on("GET", access.path() + "/logs", call -> MergedLogs.respond(call.exchange(), access.manager(call)));
         router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
-        router.on("GET", access.path() + "/services/{id}/why", this::why);
+        router.on("GET", access.path() + "/services/{id}/why", this::reasons);
         router.on("GET", access.path() + "/volumes", this::volumes);
         router.on("GET", access.path() + "/routes", this::routes);
         router.on("GET", access.path() + "/problems", this::problems);
@@ -46,8 +46,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, ShownProblems.read(access.manager(call), access.isReader(call)));
     }
 
-    private void why(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ServiceDetails.why(access.manager(call), service(call)));
+    private void reasons(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), service(call)));
     }
 
     /// A reader must not choose another path of the engine.

@@ -41,7 +41,7 @@ public final class DashboardServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Guard.HEADERS);
+    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), Guard.HEADERS);
 
     /// The cluster to show.
     ///
@@ -76,7 +76,7 @@ public final class DashboardServer implements Closeable {
         watch.prepare();
     }
 
-    private void answer(Exchange exchange) throws IOException {
+    private void respond(Exchange exchange) throws IOException {
         guard.check(exchange);
         if (exchange.path().startsWith("/api/")) {
             if (guard.role(exchange) == VisitorRole.NONE) {
@@ -85,10 +85,10 @@ public final class DashboardServer implements Closeable {
             }
             router.handle(exchange);
         } else if (exchange.path().equals("/")) {
-            exchange.answerHeader("Location", "/cluster" + exchange.target().substring(1));
+            exchange.responseHeader("Location", "/cluster" + exchange.target().substring(1));
             exchange.respondEmpty(302);
         } else {
-            pages.answer(exchange);
+            pages.respond(exchange);
         }
     }
 

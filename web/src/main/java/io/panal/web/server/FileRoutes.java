@@ -41,7 +41,7 @@ record FileRoutes(Gate gate) implements RouteGroup {
         }
         String name = path.substring(path.lastIndexOf('/') + 1).replaceAll("[^A-Za-z0-9._-]", "_");
         // Prevents students' files from being shown as pages of this server.
-        call.exchange().answerHeader("Content-Disposition", "attachment; filename=\"%s\"".formatted(name));
+        call.exchange().responseHeader("Content-Disposition", "attachment; filename=\"%s\"".formatted(name));
         try (OutputStream target = call.exchange().stream(200, "application/octet-stream")) {
             files.read(path, target);
         }

@@ -104,8 +104,8 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         String end = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         // SVG files may contain scripts, which would run with this server's origin if the file is opened directly.
         call.exchange()
-                .answerHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox");
-        call.exchange().answerHeader("X-Content-Type-Options", "nosniff");
+                .responseHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox");
+        call.exchange().responseHeader("X-Content-Type-Options", "nosniff");
         call.exchange().respond(200, PICTURES.getOrDefault(end, "application/octet-stream"), Files.readAllBytes(file));
     }
 
@@ -126,20 +126,20 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
 
     /// Shows a step, and begins it if it is new to these machines.
     private void turn(Call call) throws IOException {
-        Turn wanted = JsonRecords.read(call.exchange(), Turn.class);
+        Turn requested = JsonRecords.read(call.exchange(), Turn.class);
         PlaySession session = gate.session(call);
-        LessonCourse course =
-                course(wanted.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the lesson's name")));
-        requireStep(course, wanted.step());
+        LessonCourse course = course(
+                requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the lesson's name")));
+        requireStep(course, requested.step());
         boolean isFirst = begun(session, course).isEmpty();
         Optional<String> shown = Optional.empty();
-        if (session.turnTo(course.name(), wanted.step())) {
+        if (session.turnTo(course.name(), requested.step())) {
             Tutor tutor = new Tutor(course, new LessonMachines(session));
             try {
                 if (isFirst) {
                     tutor.equip();
                 }
-                shown = tutor.begin(wanted.step());
+                shown = tutor.begin(requested.step());
             } catch (CourseProblem problem) {
                 throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
             }

@@ -40,12 +40,12 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
                 .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::taskTerminal);
     }
 
-    private record Wanted(Optional<String> name, Optional<String> role) {}
+    private record Request(Optional<String> name, Optional<String> role) {}
 
     private void create(Call call) throws IOException {
-        Wanted wanted = JsonRecords.read(call.exchange(), Wanted.class);
+        Request request = JsonRecords.read(call.exchange(), Request.class);
         PlaySession session = gate.session(call);
-        String name = session.add(wanted.name().orElse(""), wanted.role().orElse(""));
+        String name = session.add(request.name().orElse(""), request.role().orElse(""));
         gate.changed(session);
         var made = new MachineView(name, "", "making", "", false, List.of(), List.of(), "");
         JsonRecords.respond(call.exchange(), 201, made);
@@ -80,12 +80,13 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
     private record Fault(String kind, Optional<Integer> value) {}
 
     private void bring(Call call) throws IOException {
-        Fault wanted = JsonRecords.read(call.exchange(), Fault.class);
+        Fault requested = JsonRecords.read(call.exchange(), Fault.class);
         PlaySession session = gate.session(call);
         session.bring(
                 call.name("name"),
-                new FaultSetting(String.valueOf(wanted.kind()), wanted.value().orElse(0)));
-        gate.live(session).cluster().tell(FaultEvents.brought(String.valueOf(wanted.kind()), call.name("name")));
+                new FaultSetting(
+                        String.valueOf(requested.kind()), requested.value().orElse(0)));
+        gate.live(session).cluster().tell(FaultEvents.brought(String.valueOf(requested.kind()), call.name("name")));
         show(call, session);
     }
 

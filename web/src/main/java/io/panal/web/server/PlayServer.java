@@ -32,7 +32,7 @@ public final class PlayServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Guard.HEADERS);
+    private final HttpServer server = new HttpServer(this::respond, ClientLimits.standard(), Guard.HEADERS);
     private final Forwarder forwarder;
     private final Gate gate;
     private final Thread expiry;
@@ -85,12 +85,12 @@ public final class PlayServer implements Closeable {
         return port;
     }
 
-    private void answer(Exchange exchange) throws IOException {
+    private void respond(Exchange exchange) throws IOException {
         guard.check(exchange);
         if (exchange.path().startsWith("/api/")) {
             router.handle(exchange);
         } else {
-            pages.answer(exchange);
+            pages.respond(exchange);
         }
     }
 

@@ -49,9 +49,9 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
         if (path.length() >= link().length() && isSame(path.substring(0, link().length()), link())) {
             String location = "Location: /" + path.substring(link().length());
             String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(cookie());
-            answer(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
+            respond(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
         } else if (cookies(request).noneMatch(each -> isSame(each, cookie())) || isForeignSocket(request)) {
-            answer(client, "403 Forbidden", List.of(), NO_PASS);
+            respond(client, "403 Forbidden", List.of(), NO_PASS);
         } else {
             try (var server = new Socket()) {
                 new Passage(client, in, server, share).carry(request, target);
@@ -87,7 +87,7 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
         return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void answer(Socket client, String status, List<String> headers, String text) throws IOException {
+    private static void respond(Socket client, String status, List<String> headers, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         forBrowser(new MessageHead("HTTP/1.1 " + status, headers))
                 .with("Content-Type", "text/plain; charset=utf-8")
@@ -122,7 +122,7 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
                 fromServer = new BufferedInputStream(server.getInputStream());
                 response = finalHead(fromServer);
             } catch (IOException silent) {
-                answer(client, "502 Bad Gateway", List.of(), """
+                respond(client, "502 Bad Gateway", List.of(), """
                         No web server answers at port %1$d. If its service is still starting, reload this page.
                         Ningún servidor web responde en el puerto %1$d. Si su servicio está arrancando, recarga la página.
                         """.formatted(target.getPort()));

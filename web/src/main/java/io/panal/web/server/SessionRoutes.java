@@ -112,7 +112,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, views);
     }
 
-    private record Wanted(
+    private record Request(
             Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<Claim> student) {}
 
     /// Who a student claims to be.
@@ -132,16 +132,16 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
 
     private void create(Call call) throws IOException {
         gate.requireMember(call);
-        Wanted wanted = JsonRecords.read(call.exchange(), Wanted.class);
-        Optional<LessonCourse> lesson = wanted.lesson().isEmpty()
+        Request request = JsonRecords.read(call.exchange(), Request.class);
+        Optional<LessonCourse> lesson = request.lesson().isEmpty()
                 ? Optional.empty()
-                : Optional.of(LessonRoutes.course(courses, wanted.lesson().orElseThrow()));
-        Optional<String> named = wanted.template().or(() -> lesson.map(LessonCourse::template));
+                : Optional.of(LessonRoutes.course(courses, request.lesson().orElseThrow()));
+        Optional<String> named = request.template().or(() -> lesson.map(LessonCourse::template));
         Optional<SessionTemplate> template = Optional.empty();
         if (named.isPresent()) {
             template = Optional.of(gate.playground().templates().named(named.orElseThrow()));
         }
-        PlaySession session = add(call, wanted.name().orElse(""), wanted.student());
+        PlaySession session = add(call, request.name().orElse(""), request.student());
         if (template.isPresent()) {
             formOrClose(session, template.orElseThrow());
         }
@@ -242,10 +242,11 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
     /// Only for teachers, because everybody sees a template and runs its commands.
     private void saveAsTemplate(Call call) throws IOException {
         gate.requireTeacher(call);
-        Saved wanted = JsonRecords.read(call.exchange(), Saved.class);
-        String name = wanted.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the template's name"));
+        Saved requested = JsonRecords.read(call.exchange(), Saved.class);
+        String name =
+                requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the template's name"));
         SessionTemplate template =
-                gate.session(call).template(name, wanted.title().orElse(Map.of("en", name, "es", name)));
+                gate.session(call).template(name, requested.title().orElse(Map.of("en", name, "es", name)));
         gate.playground().templates().save(template);
         JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Listed(template, true)));
     }

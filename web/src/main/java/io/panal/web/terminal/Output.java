@@ -14,8 +14,8 @@ final class Output {
     synchronized void append(byte[] bytes, int count) {
         if (end + count > ring.length && ring.length < MOST_BYTES) {
             // The buffer is not full yet, so the bytes are in order.
-            int wanted = (int) Math.min(MOST_BYTES, Long.highestOneBit(end + count) * 2);
-            ring = Arrays.copyOf(ring, wanted);
+            int desired = (int) Math.min(MOST_BYTES, Long.highestOneBit(end + count) * 2);
+            ring = Arrays.copyOf(ring, desired);
         }
         for (int done = 0; done < count; ) {
             int at = (int) ((end + done) % ring.length);

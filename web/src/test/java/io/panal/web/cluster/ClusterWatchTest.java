@@ -43,10 +43,10 @@ class ClusterWatchTest {
     }
 
     /// Waits for a message with this field, and discards the ones before it.
-    private JsonNode next(String key, Predicate<JsonNode> wanted) throws InterruptedException {
+    private JsonNode next(String key, Predicate<JsonNode> matches) throws InterruptedException {
         while (true) {
             JsonNode value = told.take().path(key);
-            if (!value.isMissingNode() && wanted.test(value)) {
+            if (!value.isMissingNode() && matches.test(value)) {
                 return value;
             }
         }

@@ -36,10 +36,10 @@ class EngineProxyTest {
                         .POST(HttpRequest.BodyPublishers.ofString("{\"Name\":\"ñ\"}"))
                         .build();
 
-                var answer = client.send(request, BodyHandlers.ofString());
+                var response = client.send(request, BodyHandlers.ofString());
 
-                assertThat(answer.statusCode()).isEqualTo(201);
-                assertThat(answer.body()).isEqualTo("POST /services/a%2Fb/update {\"Name\":\"ñ\"}");
+                assertThat(response.statusCode()).isEqualTo(201);
+                assertThat(response.body()).isEqualTo("POST /services/a%2Fb/update {\"Name\":\"ñ\"}");
             }
         }
     }

@@ -43,7 +43,7 @@ public final class FakeEngine implements Closeable {
     private final DaemonAddress endpoint;
 
     public FakeEngine() throws IOException {
-        var router = new Router(this::answer)
+        var router = new Router(this::respond)
                 .on("HEAD", "/_ping", call -> call.exchange().respondEmpty(200))
                 .on("GET", "/events", this::events);
         for (String list : List.of("nodes", "services", "tasks", "networks")) {
@@ -61,12 +61,12 @@ public final class FakeEngine implements Closeable {
     private void list(Call call, String list) throws IOException {
         String filters = call.query().text("filters");
         asked.add(list + filters);
-        JsonObject wanted = filters.isEmpty()
+        JsonObject desired = filters.isEmpty()
                 ? JsonObject.empty()
                 : JsonObject.of(Json.read(filters.getBytes(StandardCharsets.UTF_8)));
         List<Map<String, Object>> found = lists.getOrDefault(list, List.of()).stream()
-                .filter(object -> !wanted.has("id") || filters.contains(object.get("ID") + "\""))
-                .filter(object -> !wanted.has("service") || filters.contains(object.get("ServiceID") + "\""))
+                .filter(object -> !desired.has("id") || filters.contains(object.get("ID") + "\""))
+                .filter(object -> !desired.has("service") || filters.contains(object.get("ServiceID") + "\""))
                 .toList();
         try {
             boolean _ = closed.await(delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -77,7 +77,7 @@ public final class FakeEngine implements Closeable {
         call.exchange().respondJson(200, Json.compact(found).getBytes(StandardCharsets.UTF_8));
     }
 
-    private void answer(Call call) throws IOException {
+    private void respond(Call call) throws IOException {
         String body = new String(call.exchange().bodyBytes(), StandardCharsets.UTF_8);
         call.exchange().respond(201, "text/plain", (call.exchange() + " " + body).getBytes(StandardCharsets.UTF_8));
     }

@@ -66,7 +66,7 @@ class ServiceHealthTest {
         String failures = health.failures()
                 .map(all -> " " + all.count() + (all.isAtLeast() ? "+" : ""))
                 .orElse("");
-        assertThat("%s %d/%d%s".formatted(health.condition().word(), health.running(), health.wanted(), failures))
+        assertThat("%s %d/%d%s".formatted(health.condition().word(), health.running(), health.desired(), failures))
                 .as(story)
                 .isEqualTo(expected);
     }

@@ -39,7 +39,7 @@ class ClassTest {
 
     private PlayServer server;
 
-    private record Answer(int status, JsonNode body) {
+    private record Response(int status, JsonNode body) {
         String path() {
             return "/api/sessions/" + body.get("key").asString();
         }
@@ -72,15 +72,15 @@ class ClassTest {
         serve();
     }
 
-    private Answer ask(String token, String method, String path, String body) throws Exception {
+    private Response ask(String token, String method, String path, String body) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .header("Authorization", "Bearer " + token)
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
-        var answer = browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        return new Answer(answer.statusCode(), JsonRecords.JSON.readTree(answer.body()));
+        var response = browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new Response(response.statusCode(), JsonRecords.JSON.readTree(response.body()));
     }
 
-    private Answer begin(String id, String name) throws Exception {
+    private Response begin(String id, String name) throws Exception {
         return ask("student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
     }
 
@@ -145,7 +145,7 @@ class ClassTest {
                         ask("student", "POST", begin("a", "Ana").path() + "/template", "{'name': 'exam'}"),
                         ask("student", "POST", "/api/templates", yaml.replace("one", "two")),
                         ask("student", "DELETE", "/api/templates/exam", "")))
-                .extracting(Answer::status)
+                .extracting(Response::status)
                 .containsOnly(401);
         assertThat(directory.resolve("templates/exam.yaml")).hasContent(before);
     }

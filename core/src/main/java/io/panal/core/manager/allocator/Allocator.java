@@ -74,7 +74,7 @@ public final class Allocator {
     private Service.Endpoint endpoint(Service service, Plan.Builder plan) {
         View view = turn.view();
         ServiceSpec spec = service.spec();
-        List<Id<Network>> networks = Attachments.wantedBy(service, view);
+        List<Id<Network>> networks = Attachments.desiredBy(service, view);
         if (networks.isEmpty() && spec.ports().isEmpty()) {
             return Service.Endpoint.NONE;
         }
@@ -109,13 +109,13 @@ public final class Allocator {
     }
 
     /// Whether a task that has found no address would find one now, or be refused for another reason.
-    public boolean answersOtherwise(Task refused) {
+    public boolean respondsOtherwise(Task refused) {
         return isOther(addressed(refused, turn.view()), refused);
     }
 
-    private static boolean isOther(Task next, Task former) {
+    private static boolean isOther(Task next, Task previous) {
         return next.status().state() != TaskState.NEW
-                || !next.status().err().equals(former.status().err());
+                || !next.status().err().equals(previous.status().err());
     }
 
     /// The task with its addresses, or with the reason why it gets none.
@@ -136,7 +136,7 @@ public final class Allocator {
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
                 .isPresent();
         List<Task.Attachment> given = new ArrayList<>();
-        for (Id<Network> id : Attachments.wantedBy(service.get(), view)) {
+        for (Id<Network> id : Attachments.desiredBy(service.get(), view)) {
             Network network = view.networks().require(id);
             if (network.isOfNode()) {
                 given.add(new Task.Attachment(id, List.of(), List.of()));
@@ -182,12 +182,12 @@ public final class Allocator {
     public void nodes() {
         View view = turn.view();
         Optional<Id<Network>> ingress = Attachments.ingress(view).map(Network::id);
-        boolean isFormerLeft = view.networksOfNodes().anyMatch(id -> !ingress.equals(Optional.of(id)));
+        boolean isPreviousLeft = view.networksOfNodes().anyMatch(id -> !ingress.equals(Optional.of(id)));
         boolean isAnyMissing = ingress.filter(
                         id -> view.nodesIn(id).size() < view.nodes().size())
                 .flatMap(addresses::give)
                 .isPresent();
-        if (!isFormerLeft && !isAnyMissing) {
+        if (!isPreviousLeft && !isAnyMissing) {
             return;
         }
         for (Node node : view.nodes().all()) {

@@ -17,35 +17,35 @@ public final class Attachments {
 
     /// The networks of a service's tasks: those in its spec, and the ingress network if it has a port there or
     /// proxies need it.
-    public static List<Id<Network>> wantedBy(Service service, View view) {
-        List<Id<Network>> wanted = new ArrayList<>(namedBy(service.spec(), view));
+    public static List<Id<Network>> desiredBy(Service service, View view) {
+        List<Id<Network>> desired = new ArrayList<>(namedBy(service.spec(), view));
         if (!service.spec().ingressPorts().isEmpty()
                 || !Routes.of(service.spec(), view).isEmpty()
                 || (!Routes.authPorts(service.spec(), view).isEmpty() && !isOnHost(service.spec(), view))) {
-            ingress(view).map(Network::id).filter(id -> !wanted.contains(id)).ifPresent(wanted::addFirst);
+            ingress(view).map(Network::id).filter(id -> !desired.contains(id)).ifPresent(desired::addFirst);
         }
-        return wanted;
+        return desired;
     }
 
     public static boolean isOnHost(ServiceSpec spec, View view) {
-        return spec.wantedNetworks().stream()
-                .flatMap(wanted -> resolved(wanted.target(), view).stream())
+        return spec.desiredNetworks().stream()
+                .flatMap(desired -> resolved(desired.target(), view).stream())
                 .anyMatch(network -> network.spec().driver().equals("host"));
     }
 
     /// The first network in the service's spec that does not exist.
     static Optional<String> missing(ServiceSpec spec, View view) {
-        return spec.wantedNetworks().stream()
+        return spec.desiredNetworks().stream()
                 .map(TaskSpec.NetworkTarget::target)
                 .filter(target -> resolved(target, view).isEmpty())
                 .findFirst();
     }
 
     static List<Id<Network>> namedBy(ServiceSpec spec, View view) {
-        if (spec.wantedNetworks().isEmpty()) {
+        if (spec.desiredNetworks().isEmpty()) {
             return List.of();
         }
-        return spec.wantedNetworks().stream()
+        return spec.desiredNetworks().stream()
                 .flatMap(target -> resolved(target.target(), view).stream())
                 .map(Network::id)
                 .distinct()
@@ -87,7 +87,7 @@ public final class Attachments {
 
     /// The additional names of a service's tasks in a network.
     public static List<String> aliases(ServiceSpec spec, Network network) {
-        return spec.wantedNetworks().stream()
+        return spec.desiredNetworks().stream()
                 .filter(target -> target.target().equals(network.id().value())
                         || target.target().equals(network.spec().name()))
                 .findFirst()

@@ -100,9 +100,9 @@ public final class Pools {
 
     private static int vxlanId(Network network, View view) {
         NavigableMap<Integer, Network> taken = vxlanIds(view);
-        String wanted = network.spec().options().getOrDefault(VXLAN_OPTION, "");
-        if (!wanted.isEmpty()) {
-            return Integer.parseInt(wanted);
+        String requested = network.spec().options().getOrDefault(VXLAN_OPTION, "");
+        if (!requested.isEmpty()) {
+            return Integer.parseInt(requested);
         }
         int id = FIRST_VXLAN_ID;
         while (taken.containsKey(id)) {
@@ -115,9 +115,9 @@ public final class Pools {
     public static NavigableMap<Integer, Network> vxlanIds(View view) {
         NavigableMap<Integer, Network> taken = new TreeMap<>();
         for (Network network : view.networks().all()) {
-            String wanted = network.spec().options().getOrDefault(VXLAN_OPTION, "");
-            if (!wanted.isEmpty()) {
-                taken.put(Integer.parseInt(wanted), network);
+            String requested = network.spec().options().getOrDefault(VXLAN_OPTION, "");
+            if (!requested.isEmpty()) {
+                taken.put(Integer.parseInt(requested), network);
             }
             network.allocation().ifPresent(allocation -> taken.put(allocation.vxlanId(), network));
         }

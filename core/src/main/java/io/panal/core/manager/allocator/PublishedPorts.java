@@ -22,20 +22,21 @@ public final class PublishedPorts {
     /// Keeps the chosen ports as long as the service needs them.
     static List<PortConfig> of(Service service, View view) {
         List<PortConfig> ports = new ArrayList<>();
-        for (PortConfig wanted : service.spec().ports()) {
-            if (wanted.publishedPort() != 0 || wanted.publishMode() == PublishMode.HOST) {
-                ports.add(wanted);
+        for (PortConfig requested : service.spec().ports()) {
+            if (requested.publishedPort() != 0 || requested.publishMode() == PublishMode.HOST) {
+                ports.add(requested);
             } else {
-                ports.add(wanted.publishedAt(
-                        given(service, wanted, ports).orElseGet(() -> free(view, wanted.protocol(), ports))));
+                ports.add(requested.publishedAt(
+                        given(service, requested, ports).orElseGet(() -> free(view, requested.protocol(), ports))));
             }
         }
         return ports;
     }
 
-    private static Optional<Integer> given(Service service, PortConfig wanted, List<PortConfig> used) {
+    private static Optional<Integer> given(Service service, PortConfig requested, List<PortConfig> used) {
         return service.endpoint().ports().stream()
-                .filter(port -> port.publishedAt(0).equals(wanted) && !used.contains(port) && !isNamed(service, port))
+                .filter(port ->
+                        port.publishedAt(0).equals(requested) && !used.contains(port) && !isNamed(service, port))
                 .map(PortConfig::publishedPort)
                 .findFirst();
     }
@@ -63,9 +64,9 @@ public final class PublishedPorts {
             new PortConfig("", Protocol.TCP, 0, ClusterSpec.REGISTRY_PORT, PublishMode.INGRESS);
 
     /// Whether a service would use the port of the swarm's own registry.
-    public static boolean isRegistrys(View view, PortConfig wanted) {
-        return wanted.publishedPort() == REGISTRY.publishedPort()
-                && wanted.protocol() == REGISTRY.protocol()
+    public static boolean isRegistrys(View view, PortConfig requested) {
+        return requested.publishedPort() == REGISTRY.publishedPort()
+                && requested.protocol() == REGISTRY.protocol()
                 && view.cluster()
                         .flatMap(cluster -> cluster.spec().registryKeeper())
                         .isPresent();
@@ -82,22 +83,22 @@ public final class PublishedPorts {
 
     /// A port that every node publishes can belong to only one service. A port that only the tasks' nodes publish
     /// may belong to several services on different nodes.
-    public static Optional<Holder> conflict(View view, PortConfig wanted, Id<Service> self) {
-        if (wanted.publishedPort() == 0) {
+    public static Optional<Holder> conflict(View view, PortConfig requested, Id<Service> self) {
+        if (requested.publishedPort() == 0) {
             return Optional.empty();
         }
         return conflict(
-                view.servicesAt(wanted.protocol(), wanted.publishedPort()).stream()
+                view.servicesAt(requested.protocol(), requested.publishedPort()).stream()
                         .filter(service -> !service.id().equals(self)),
-                wanted);
+                requested);
     }
 
-    private static Optional<Holder> conflict(Stream<Service> services, PortConfig wanted) {
+    private static Optional<Holder> conflict(Stream<Service> services, PortConfig requested) {
         for (Service service : services.toList()) {
             List<PortConfig> ports = new ArrayList<>(service.spec().ports());
             ports.addAll(service.endpoint().ports());
             for (PortConfig port : ports) {
-                if (port.excludes(wanted)) {
+                if (port.excludes(requested)) {
                     return Optional.of(new Holder(service, port.publishMode()));
                 }
             }

@@ -25,10 +25,11 @@ public final class ClusterControl {
 
     private ClusterControl() {}
 
-    static Answer create(Command.CreateCluster command, Turn turn) {
+    static Response create(Command.CreateCluster command, Turn turn) {
         if (turn.view().cluster().isPresent()) {
-            return new Answer.Conflict("This node is already part of a swarm. Use \"docker swarm leave\" to leave this"
-                    + " swarm and join another one.");
+            return new Response.Conflict(
+                    "This node is already part of a swarm. Use \"docker swarm leave\" to leave this"
+                            + " swarm and join another one.");
         }
         turn.put(command.cluster());
         turn.put(command.self());
@@ -37,15 +38,15 @@ public final class ClusterControl {
         for (String driver : NetworkSpec.OF_NODE) {
             turn.put(Network.created(turn.newId(), NetworkSpec.ofNode(driver)));
         }
-        return Answers.done(command.cluster().id());
+        return Responses.done(command.cluster().id());
     }
 
     /// Makes this node the only manager. The other managers become workers, and their status is unknown until they
     /// connect.
-    static Answer forceNew(Command.ForceNewCluster command, Turn turn) {
+    static Response forceNew(Command.ForceNewCluster command, Turn turn) {
         Optional<Node> self = turn.view().nodes().find(command.self());
         if (self.isEmpty()) {
-            return Answers.missing("node", command.self());
+            return Responses.missing("node", command.self());
         }
         for (Node node : List.copyOf(turn.view().nodes().all())) {
             if (node.isManager() && !node.id().equals(command.self())) {
@@ -55,17 +56,17 @@ public final class ClusterControl {
         turn.put(self.get().inRole(Node.Role.MANAGER).managingAt(command.managerAddress()));
         // Stores the object again, so that its version shows the new beginning.
         turn.view().cluster().ifPresent(turn::put);
-        return Answers.done(command.self());
+        return Responses.done(command.self());
     }
 
-    static Answer update(Command.UpdateCluster command, Turn turn) {
+    static Response update(Command.UpdateCluster command, Turn turn) {
         Optional<Cluster> found = turn.view().cluster();
         if (found.isEmpty()) {
-            return new Answer.Missing("there is no swarm: run \"docker swarm init\" first");
+            return new Response.Missing("there is no swarm: run \"docker swarm init\" first");
         }
         Cluster cluster = found.get();
-        if (Answers.isOutOfSequence(cluster, command.version())) {
-            return Answers.OUT_OF_SEQUENCE;
+        if (Responses.isOutOfSequence(cluster, command.version())) {
+            return Responses.OUT_OF_SEQUENCE;
         }
         boolean isTooShort = command.spec()
                 .caConfig()
@@ -73,7 +74,7 @@ public final class ClusterControl {
                 .filter(expiry -> expiry.compareTo(SHORTEST_EXPIRY) < 0)
                 .isPresent();
         if (isTooShort) {
-            return Answers.invalid("minimum certificate expiry time is: 1h0m0s");
+            return Responses.invalid("minimum certificate expiry time is: 1h0m0s");
         }
         boolean isBackwards = command.spec()
                 .dispatcher()
@@ -81,11 +82,11 @@ public final class ClusterControl {
                 .filter(Duration::isNegative)
                 .isPresent();
         if (isBackwards) {
-            return Answers.invalid("heartbeat time period cannot be a negative duration");
+            return Responses.invalid("heartbeat time period cannot be a negative duration");
         }
-        Optional<Answer> refusal = registryRefusal(cluster, command.spec(), turn.view())
+        Optional<Response> refusal = registryRefusal(cluster, command.spec(), turn.view())
                 .or(() -> RouteControl.refusal(cluster.respecified(command.spec()), turn)
-                        .map(Answers::invalid));
+                        .map(Responses::invalid));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -96,21 +97,21 @@ public final class ClusterControl {
                 .respecified(command.spec())
                 .reauthorised(fresh.rotation().map(readmitting::rotating).orElse(readmitting))
                 .lockedWith(unlockKey(cluster, command)));
-        return Answers.done(cluster.id());
+        return Responses.done(cluster.id());
     }
 
     /// Does not check an existing registry again, even if its node is gone, so that users can still change other
     /// settings.
-    private static Optional<Answer> registryRefusal(Cluster cluster, Cluster.ClusterSpec next, View view) {
+    private static Optional<Response> registryRefusal(Cluster cluster, Cluster.ClusterSpec next, View view) {
         Optional<Id<Node>> keeper = next.registryKeeper();
         if (keeper.isEmpty() || keeper.equals(cluster.spec().registryKeeper())) {
             return Optional.empty();
         }
         if (view.nodes().find(keeper.get()).isEmpty()) {
-            return Optional.of(Answers.missing("node", keeper.get()));
+            return Optional.of(Responses.missing("node", keeper.get()));
         }
         return PublishedPorts.inPlaceOfRegistry(view)
-                .map(service -> Answers.invalid("port '%d' is already in use by service '%s' (%s)"
+                .map(service -> Responses.invalid("port '%d' is already in use by service '%s' (%s)"
                         .formatted(
                                 Cluster.ClusterSpec.REGISTRY_PORT,
                                 service.spec().name(),

@@ -11,13 +11,13 @@ public final class Control {
 
     /// @param members the members of consensus
     /// @return the answer to send after the turn is committed
-    public static Answer apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+    public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return Repetition.refusal(command, turn.view())
                 .or(() -> LabelChecks.refusal(command, turn.view()))
                 .orElseGet(() -> carriedOut(command, turn, members, unclaimed));
     }
 
-    private static Answer carriedOut(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+    private static Response carriedOut(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return switch (command) {
             case Command.CreateCluster create -> ClusterControl.create(create, turn);
             case Command.ForceNewCluster anew -> ClusterControl.forceNew(anew, turn);
@@ -41,7 +41,7 @@ public final class Control {
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.OfUser asked ->
                 UserControl.refusal(asked, turn, unclaimed)
-                        .<Answer>map(Answer.Denied::new)
+                        .<Response>map(Response.Denied::new)
                         .orElseGet(() -> apply(asked.command(), turn, members, unclaimed));
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);

@@ -85,10 +85,10 @@ final class ExtensionChecks {
     }
 
     /// The leader compares the labels with what the log has stored of them in a revision, so both must be equal.
-    private static Optional<String> storable(TaskExtensions wanted) {
+    private static Optional<String> storable(TaskExtensions requested) {
         return Codec.BINARY
-                        .read(Codec.BINARY.write(wanted), TaskExtensions.class)
-                        .equals(wanted)
+                        .read(Codec.BINARY.write(requested), TaskExtensions.class)
+                        .equals(requested)
                 ? Optional.empty()
                 : Optional.of("a hook or host option contains null, or text that is not valid Unicode");
     }

@@ -29,7 +29,7 @@ final class FileControl {
 
     private FileControl() {}
 
-    static Answer create(Command.CreateSecret command, Turn turn) {
+    static Response create(Command.CreateSecret command, Turn turn) {
         Secret.SecretSpec spec = command.spec();
         return checked(
                         "secret",
@@ -40,11 +40,11 @@ final class FileControl {
                 .orElseGet(() -> {
                     turn.weigh(spec.data().length());
                     turn.put(Secret.created(command.id(), spec));
-                    return Answers.done(command.id());
+                    return Responses.done(command.id());
                 });
     }
 
-    static Answer create(Command.CreateConfig command, Turn turn) {
+    static Response create(Command.CreateConfig command, Turn turn) {
         Config.ConfigSpec spec = command.spec();
         return checked(
                         "config",
@@ -55,20 +55,21 @@ final class FileControl {
                 .orElseGet(() -> {
                     turn.weigh(spec.data().length());
                     turn.put(Config.created(command.id(), spec));
-                    return Answers.done(command.id());
+                    return Responses.done(command.id());
                 });
     }
 
-    private static Optional<Answer> checked(String kind, String name, boolean exists, long bytes, long limit) {
+    private static Optional<Response> checked(String kind, String name, boolean exists, long bytes, long limit) {
         if (name.length() > LONGEST_NAME || !NAME.matcher(name).matches()) {
-            return Optional.of(Answers.invalid("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start"
-                    + " and end character must be [a-zA-Z0-9]"));
+            return Optional.of(
+                    Responses.invalid("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start"
+                            + " and end character must be [a-zA-Z0-9]"));
         }
         if (bytes <= 0 || bytes >= limit) {
             return Optional.of(
-                    Answers.invalid("%s data must be larger than 0 and less than %d bytes".formatted(kind, limit)));
+                    Responses.invalid("%s data must be larger than 0 and less than %d bytes".formatted(kind, limit)));
         }
-        return exists ? Optional.of(Answers.exists("%s %s already exists".formatted(kind, name))) : Optional.empty();
+        return exists ? Optional.of(Responses.exists("%s %s already exists".formatted(kind, name))) : Optional.empty();
     }
 
     private static long decodedBytes(String base64) {
@@ -76,16 +77,16 @@ final class FileControl {
         return base64.length() / 4L * 3 - padding;
     }
 
-    static <T extends Stored<T>> Answer relabel(
+    static <T extends Stored<T>> Response relabel(
             String kind, Optional<T> found, Id<T> id, long version, Consumer<T> put) {
         if (found.isEmpty()) {
-            return Answers.missing(kind, id);
+            return Responses.missing(kind, id);
         }
-        if (Answers.isOutOfSequence(found.get(), version)) {
-            return Answers.OUT_OF_SEQUENCE;
+        if (Responses.isOutOfSequence(found.get(), version)) {
+            return Responses.OUT_OF_SEQUENCE;
         }
         put.accept(found.get());
-        return Answers.done(id);
+        return Responses.done(id);
     }
 
     /// The services whose volumes name a secret as their repository.
@@ -98,9 +99,10 @@ final class FileControl {
     }
 
     /// @param name the name of the object to remove; empty if it does not exist
-    static <T extends Stored<T>> Answer remove(String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
+    static <T extends Stored<T>> Response remove(
+            String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
-            return Answers.missing(kind, id);
+            return Responses.missing(kind, id);
         }
         List<String> users = Stream.of(
                         turn.view().servicesWith(id).stream(),
@@ -112,7 +114,7 @@ final class FileControl {
                 .sorted()
                 .toList();
         if (!users.isEmpty()) {
-            return Answers.invalid("%s '%s' is in use by the following service%s: %s"
+            return Responses.invalid("%s '%s' is in use by the following service%s: %s"
                     .formatted(
                             kind,
                             name.get(),
@@ -120,9 +122,9 @@ final class FileControl {
                             users.stream().collect(Collectors.joining(", "))));
         }
         if (kind.equals("secret") && turn.view().httpsSettings().secrets().contains(name.get())) {
-            return Answers.invalid("secret '%s' is in use by `panal route settings`".formatted(name.get()));
+            return Responses.invalid("secret '%s' is in use by `panal route settings`".formatted(name.get()));
         }
         turn.delete(table, id);
-        return Answers.done(id);
+        return Responses.done(id);
     }
 }

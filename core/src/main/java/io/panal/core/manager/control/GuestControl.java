@@ -35,23 +35,23 @@ public final class GuestControl {
     }
 
     /// Allocates addresses immediately, or refuses. A container that already has addresses keeps them.
-    static Answer host(Command.HostGuest command, Turn turn) {
+    static Response host(Command.HostGuest command, Turn turn) {
         if (turn.view().nodes().find(command.node()).isEmpty()) {
-            return Answers.missing("node", command.node());
+            return Responses.missing("node", command.node());
         }
         Optional<Network> found =
                 Attachments.resolved(command.network(), turn.view()).filter(network -> !network.isPredefined());
         if (found.isEmpty()) {
-            return new Answer.Missing("network %s not found".formatted(command.network()));
+            return new Response.Missing("network %s not found".formatted(command.network()));
         }
         Network network = found.get();
         if (!network.spec().attachable()) {
-            return new Answer.Denied(
+            return new Response.Denied(
                     "Could not attach to network %s: rpc error: code = PermissionDenied desc = network %s not manually attachable"
                             .formatted(command.network(), network.spec().name()));
         }
         if (network.isOfNode()) {
-            return new Answer.Denied(
+            return new Response.Denied(
                     "Could not attach to network %s: it is only for services; create a network of this host with docker network create --config-from"
                             .formatted(network.spec().name()));
         }
@@ -64,10 +64,10 @@ public final class GuestControl {
                 .find(command.id())
                 .filter(known -> !known.node().equals(command.node()))
                 .isPresent()) {
-            return new Answer.Conflict("attachment %s belongs to another node".formatted(command.id()));
+            return new Response.Conflict("attachment %s belongs to another node".formatted(command.id()));
         }
         if (before.isEmpty() && turn.view().guestsOn(command.node()).size() >= GUESTS_PER_NODE) {
-            return new Answer.Denied(
+            return new Response.Denied(
                     "this node has %d containers on networks of the swarm: remove some, or run them as a service"
                             .formatted(GUESTS_PER_NODE));
         }
@@ -77,7 +77,7 @@ public final class GuestControl {
                         bytes(guest.id(), guest.container(), guest.attachment().aliases()))
                 .sum();
         if (othersBytes + bytes(command.id(), command.container(), command.names()) > BYTES_PER_NODE) {
-            return new Answer.Denied(
+            return new Response.Denied(
                     "this node's containers have too many names on networks of the swarm: remove some containers, or give them fewer aliases");
         }
         Allocator allocator = new Allocator(turn);
@@ -94,29 +94,29 @@ public final class GuestControl {
                 command.container(),
                 new Task.Attachment(
                         network.id(), Allocator.usable(given.get(), command.disablesIpv6()), command.names())));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     private static boolean isAsAsked(Guest guest, String address) {
         return address.isEmpty() || guest.attachment().addresses().getFirst().startsWith(address + "/");
     }
 
-    private static Answer refusal(Command.HostGuest command, Network network, Allocator allocator) {
+    private static Response refusal(Command.HostGuest command, Network network, Allocator allocator) {
         if (command.address().isEmpty()) {
-            return new Answer.Unavailable(allocator.full(network));
+            return new Response.Unavailable(allocator.full(network));
         }
         boolean isInside = Subnet.address(command.address()).stream()
                 .anyMatch(address -> network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
                         .flatMap(subnet -> Subnet.parse(subnet.subnet()).stream())
                         .anyMatch(subnet -> subnet.contains(address)));
         return isInside
-                ? new Answer.Denied("Address already in use")
-                : new Answer.Refused("Invalid address %s: It does not belong to any of this network's subnets"
+                ? new Response.Denied("Address already in use")
+                : new Response.Refused("Invalid address %s: It does not belong to any of this network's subnets"
                         .formatted(command.address()));
     }
 
     /// A node can remove only its own containers.
-    static Answer drop(Command.DropGuests command, Turn turn) {
+    static Response drop(Command.DropGuests command, Turn turn) {
         for (Id<Guest> id : command.ids()) {
             turn.view()
                     .guests()
@@ -124,7 +124,7 @@ public final class GuestControl {
                     .filter(guest -> guest.node().equals(command.node()))
                     .ifPresent(guest -> turn.delete(Kind.GUEST, guest.id()));
         }
-        return Answers.done(command.node());
+        return Responses.done(command.node());
     }
 
     /// Removes all containers of a node that is gone.

@@ -35,8 +35,8 @@ final class LabelChecks {
     /// @param isRefused false if it is stored already, or if the other service may be about to get the same change
     record Conflict(String message, boolean isRefused) {}
 
-    static Optional<Answer> refusal(Command command, View view) {
-        return addedErrors(command, view).stream().findFirst().map(error -> Answers.invalid(error.message()));
+    static Optional<Response> refusal(Command command, View view) {
+        return addedErrors(command, view).stream().findFirst().map(error -> Responses.invalid(error.message()));
     }
 
     private static List<LabelError> addedErrors(Command command, View view) {

@@ -16,13 +16,13 @@ public final class MixedReleases {
     ///
     /// @param command or any other value for the log or the orders
     /// @return empty if all nodes can read it
-    public static Optional<Answer> refusal(Object command, View view) {
+    public static Optional<Response> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()
-                        .map(old -> new Answer.Unsupported(
+                        .map(old -> new Response.Unsupported(
                                 "this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
                                         .formatted(needed, name(old), release(old)))));
     }

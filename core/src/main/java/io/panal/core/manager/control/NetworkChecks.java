@@ -34,7 +34,7 @@ final class NetworkChecks {
 
     private NetworkChecks() {}
 
-    static Optional<Answer> refusal(NetworkSpec spec, View view) {
+    static Optional<Response> refusal(NetworkSpec spec, View view) {
         return name(spec, view)
                 .or(() -> drivers(spec))
                 .or(() -> kind(spec, view))
@@ -42,25 +42,25 @@ final class NetworkChecks {
                 .or(() -> subnets(spec, view));
     }
 
-    private static Optional<Answer> invalid(String why) {
-        return Optional.of(Answers.invalid(why));
+    private static Optional<Response> invalid(String reason) {
+        return Optional.of(Responses.invalid(reason));
     }
 
-    private static Optional<Answer> name(NetworkSpec spec, View view) {
+    private static Optional<Response> name(NetworkSpec spec, View view) {
         if (spec.name().isEmpty()) {
             return invalid("meta: name must be provided");
         }
         return view.networkNamed(spec.name())
-                .map(_ -> new Answer.Conflict("network with name %s already exists".formatted(spec.name())));
+                .map(_ -> new Response.Conflict("network with name %s already exists".formatted(spec.name())));
     }
 
-    private static Optional<Answer> drivers(NetworkSpec spec) {
+    private static Optional<Response> drivers(NetworkSpec spec) {
         String ipam = spec.ipam().map(Network.Ipam::driver).orElse("");
         if (!ipam.isEmpty() && !ipam.equals("default")) {
-            return Optional.of(new Answer.Missing("plugin \"%s\" not found".formatted(ipam)));
+            return Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(ipam)));
         }
         if (NetworkSpec.OF_NODE.contains(spec.driver())) {
-            return Optional.of(Answers.unimplemented(
+            return Optional.of(Responses.unimplemented(
                     "networks of the swarm are overlays: leave out --scope to create a %s network of this host"
                             .formatted(spec.driver())));
         }
@@ -72,12 +72,12 @@ final class NetworkChecks {
         }
         return spec.driver().isEmpty() || spec.driver().equals("overlay")
                 ? Optional.empty()
-                : Optional.of(new Answer.Missing("plugin \"%s\" not found".formatted(spec.driver())));
+                : Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(spec.driver())));
     }
 
     /// Nodes have different interfaces and may have different subnets. Therefore each node has its own settings
     /// for these networks.
-    private static Optional<Answer> madeByNodes(NetworkSpec spec) {
+    private static Optional<Response> madeByNodes(NetworkSpec spec) {
         if (spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
             return invalid(
                     "each node creates a %s network of the swarm from its own settings: store them on each node with docker network create --config-only, and name them with --config-from"
@@ -88,14 +88,14 @@ final class NetworkChecks {
                 || spec.ipam().stream().anyMatch(ipam -> !ipam.config().isEmpty());
         return saysMore
                 ? Optional.of(
-                        new Answer.Denied(
+                        new Response.Denied(
                                 "user specified configurations are not supported if the network depends on a configuration network"))
                 : Optional.empty();
     }
 
-    private static Optional<Answer> kind(NetworkSpec spec, View view) {
+    private static Optional<Response> kind(NetworkSpec spec, View view) {
         if (spec.labels().containsKey(PREDEFINED)) {
-            return Optional.of(new Answer.Refused(
+            return Optional.of(new Response.Refused(
                     "rpc error: code = PermissionDenied desc = label %s is for internally created predefined networks and cannot be applied by users"
                             .formatted(PREDEFINED)));
         }
@@ -110,13 +110,13 @@ final class NetworkChecks {
         }
         return Attachments.ingress(view)
                 .map(Network::id)
-                .map(id -> Answers.exists("ingress network (%s) is already present".formatted(id)));
+                .map(id -> Responses.exists("ingress network (%s) is already present".formatted(id)));
     }
 
-    private static Optional<Answer> options(NetworkSpec spec, View view) {
+    private static Optional<Response> options(NetworkSpec spec, View view) {
         for (Map.Entry<String, String> option : spec.options().entrySet()) {
             String value = option.getValue();
-            Optional<Answer> refusal = switch (option.getKey()) {
+            Optional<Response> refusal = switch (option.getKey()) {
                 case MTU -> mtu(value, spec);
                 case Pools.VXLAN_OPTION -> vxlanId(value, view);
                 // `OptionKeys` has decided about the others.
@@ -130,7 +130,7 @@ final class NetworkChecks {
     }
 
     /// The option sets the MTU between nodes. Tasks get this value minus the tunnel's overhead.
-    private static Optional<Answer> mtu(String text, NetworkSpec spec) {
+    private static Optional<Response> mtu(String text, NetworkSpec spec) {
         boolean encrypted = spec.options().containsKey(Network.ENCRYPTED);
         int smallest = (encrypted ? SEALED_TUNNEL : TUNNEL) + (spec.enableIpv6() ? SMALLEST_MTU_OF_IPV6 : SMALLEST_MTU);
         int largest = encrypted ? LARGEST_MTU_OF_ENCRYPTED : LARGEST_MTU;
@@ -141,7 +141,7 @@ final class NetworkChecks {
                 : invalid("invalid MTU value: %s: it must be from %d to %d".formatted(text, smallest, largest));
     }
 
-    private static Optional<Answer> vxlanId(String text, View view) {
+    private static Optional<Response> vxlanId(String text, View view) {
         boolean fits =
                 text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= LARGEST_VXLAN_ID;
         if (!fits) {
@@ -149,7 +149,7 @@ final class NetworkChecks {
                     "invalid vxlan id value \"%s\": use one number from 1 to %d".formatted(text, LARGEST_VXLAN_ID));
         }
         return Optional.ofNullable(Pools.vxlanIds(view).get(Integer.parseInt(text)))
-                .map(other -> new Answer.Conflict("vxlan id %s is in use by network %s%s"
+                .map(other -> new Response.Conflict("vxlan id %s is in use by network %s%s"
                         .formatted(
                                 text,
                                 other.spec().name(),
@@ -158,12 +158,12 @@ final class NetworkChecks {
 
     /// A subnet must have a size from which addresses can be allocated, must not overlap another one, and must
     /// contain its range, gateway and auxiliary addresses.
-    private static Optional<Answer> subnets(NetworkSpec spec, View view) {
+    private static Optional<Response> subnets(NetworkSpec spec, View view) {
         List<Network.Subnet> asked = spec.ipam().map(Network.Ipam::config).orElse(List.of());
         List<String> others = new ArrayList<>(Pools.subnets(view, false));
         int ipv4 = 0;
         for (Network.Subnet subnet : asked) {
-            Optional<Answer> refusal = subnet(subnet, spec.enableIpv6()).or(() -> overlap(subnet.subnet(), others));
+            Optional<Response> refusal = subnet(subnet, spec.enableIpv6()).or(() -> overlap(subnet.subnet(), others));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -175,10 +175,10 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Answer> overlap(String asked, List<String> others) {
+    private static Optional<Response> overlap(String asked, List<String> others) {
         boolean overlaps = others.stream().anyMatch(other -> overlap(asked, other));
         return overlaps
-                ? Optional.of(new Answer.Refused("rpc error: code = InvalidArgument desc = invalid pool request: "
+                ? Optional.of(new Response.Refused("rpc error: code = InvalidArgument desc = invalid pool request: "
                         + "Pool overlaps with other one on this address space: " + asked))
                 : Optional.empty();
     }
@@ -194,7 +194,7 @@ final class NetworkChecks {
                         .isPresent();
     }
 
-    private static Optional<Answer> subnet(Network.Subnet asked, boolean ipv6) {
+    private static Optional<Response> subnet(Network.Subnet asked, boolean ipv6) {
         String text = asked.subnet();
         if (text.isEmpty()) {
             boolean alone = asked.gateway().isEmpty()
@@ -216,7 +216,7 @@ final class NetworkChecks {
         return invalid("ipam configuration: invalid subnet %s".formatted(text));
     }
 
-    private static Optional<Answer> ipv4(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> ipv4(Network.Subnet asked, Subnet subnet) {
         String text = asked.subnet();
         if (subnet.bits() < LARGEST_BITS || subnet.bits() > SMALLEST_BITS) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
@@ -242,7 +242,7 @@ final class NetworkChecks {
         return gateway(asked, subnet).or(() -> auxiliary(asked, subnet)).or(() -> full(asked, range.orElse(subnet)));
     }
 
-    private static Optional<Answer> gateway(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> gateway(Network.Subnet asked, Subnet subnet) {
         String gateway = asked.gateway();
         if (gateway.isEmpty()) {
             return Optional.empty();
@@ -261,7 +261,7 @@ final class NetworkChecks {
                         "ipam configuration: gateway %s is the first or last address of %s".formatted(gateway, subnet));
     }
 
-    private static Optional<Answer> auxiliary(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> auxiliary(Network.Subnet asked, Subnet subnet) {
         for (Map.Entry<String, String> kept : asked.auxiliaryAddresses().entrySet()) {
             boolean within = !kept.getValue().contains("/")
                     && Subnet.address(kept.getValue()).filter(subnet::contains).isPresent();
@@ -277,7 +277,7 @@ final class NetworkChecks {
     }
 
     /// If the user sets no gateway, it needs one of the free addresses.
-    private static Optional<Answer> full(Network.Subnet asked, Subnet pool) {
+    private static Optional<Response> full(Network.Subnet asked, Subnet pool) {
         long kept = asked.auxiliaryAddresses().values().stream()
                 .flatMap(text -> Subnet.address(text).stream())
                 .distinct()
@@ -288,7 +288,7 @@ final class NetworkChecks {
                 : invalid("ipam configuration: %s has no address left for containers".formatted(pool));
     }
 
-    private static Optional<Answer> ipv6(Network.Subnet asked, Ipv6Subnet subnet) {
+    private static Optional<Response> ipv6(Network.Subnet asked, Ipv6Subnet subnet) {
         if (subnet.bits() < LARGEST_BITS || subnet.bits() > Ipv6Subnet.SMALLEST_BITS) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
                     .formatted(asked.subnet(), LARGEST_BITS, Ipv6Subnet.SMALLEST_BITS));
@@ -313,10 +313,10 @@ final class NetworkChecks {
     }
 
     /// The error for a network that a service still uses.
-    static Answer inUse(Network network, Id<?> service) {
+    static Response inUse(Network network, Id<?> service) {
         return network.spec().ingress()
-                ? Answers.precondition(
+                ? Responses.precondition(
                         "ingress network cannot be removed because service %s depends on it".formatted(service))
-                : Answers.precondition("network %s is in use by service %s".formatted(network.id(), service));
+                : Responses.precondition("network %s is in use by service %s".formatted(network.id(), service));
     }
 }

@@ -14,25 +14,25 @@ import java.util.Optional;
 final class NetworkControl {
     private NetworkControl() {}
 
-    static Answer create(Command.CreateNetwork command, Turn turn) {
-        Optional<Answer> refusal = NetworkChecks.refusal(command.spec(), turn.view());
+    static Response create(Command.CreateNetwork command, Turn turn) {
+        Optional<Response> refusal = NetworkChecks.refusal(command.spec(), turn.view());
         if (refusal.isPresent()) {
             return refusal.get();
         }
         turn.put(Network.created(command.id(), command.spec()));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     /// A network is in use if a service names it. Tasks that are still stopping do not count, so that `docker
     /// stack rm` can remove everything at once. They keep their addresses until they have ended.
-    static Answer remove(Command.RemoveNetwork command, Turn turn) {
+    static Response remove(Command.RemoveNetwork command, Turn turn) {
         Optional<Network> found = turn.view().networks().find(command.id()).filter(network -> !network.departing());
         if (found.isEmpty()) {
-            return Answers.missing("network", command.id());
+            return Responses.missing("network", command.id());
         }
         Network network = found.get();
         if (network.isPredefined()) {
-            return Answers.precondition("%s is a pre-defined network and cannot be removed"
+            return Responses.precondition("%s is a pre-defined network and cannot be removed"
                     .formatted(network.spec().name()));
         }
         Optional<Service> user = turn.view().servicesIn(network).stream()
@@ -43,7 +43,7 @@ final class NetworkControl {
         }
         Optional<Guest> guest = turn.view().guestsIn(command.id()).stream().findFirst();
         if (guest.isPresent()) {
-            return Answers.precondition("network %s is in use by task %s"
+            return Responses.precondition("network %s is in use by task %s"
                     .formatted(network.id(), guest.get().id()));
         }
         if (turn.view().tasksIn(command.id()).isEmpty()) {
@@ -51,10 +51,10 @@ final class NetworkControl {
         } else {
             turn.put(network.leaving());
         }
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     private static boolean uses(Service service, Id<Network> network, View view) {
-        return Attachments.wantedBy(service, view).contains(network);
+        return Attachments.desiredBy(service, view).contains(network);
     }
 }

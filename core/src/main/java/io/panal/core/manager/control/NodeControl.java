@@ -16,29 +16,29 @@ import java.util.Optional;
 final class NodeControl {
     private NodeControl() {}
 
-    static Answer admit(Command.AdmitNode command, Turn turn) {
+    static Response admit(Command.AdmitNode command, Turn turn) {
         if (turn.view().nodes().find(command.id()).isEmpty()) {
             Node admitted = Node.admitted(command.id(), command.role(), command.address());
             Node arrived = command.arrival().map(admitted::arrived).orElse(admitted);
-            Optional<Answer> refusal = otherFamily(arrived.status().addr(), turn.view());
+            Optional<Response> refusal = otherFamily(arrived.status().addr(), turn.view());
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             turn.put(arrived);
         }
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     /// A VXLAN device sends packets only to addresses of its own family, so the node would receive no packets from
     /// other nodes' containers.
-    private static Optional<Answer> otherFamily(String address, View view) {
+    private static Optional<Response> otherFamily(String address, View view) {
         return view.nodes().all().stream()
                 .filter(node -> !node.isDown())
                 .map(node -> node.status().addr())
                 .filter(other -> !other.isEmpty() && !address.isEmpty())
                 .filter(other -> isIpv6(other) != isIpv6(address))
                 .findFirst()
-                .map(other -> new Answer.Refused(
+                .map(other -> new Response.Refused(
                         "the swarm's nodes use %1$s addresses, such as %2$s, but this node's address is %3$s: join with --advertise-addr, or --data-path-addr, and an %1$s address"
                                 .formatted(isIpv6(other) ? "IPv6" : "IPv4", other, address)));
     }
@@ -47,83 +47,83 @@ final class NodeControl {
         return address.contains(":");
     }
 
-    static Answer enlist(Command.EnlistMember command, Turn turn) {
+    static Response enlist(Command.EnlistMember command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Answers.missing("node", command.id());
+            return Responses.missing("node", command.id());
         }
         if (!node.get().isManager()) {
-            return Answers.precondition("node %s is a worker: promote it first".formatted(command.id()));
+            return Responses.precondition("node %s is a worker: promote it first".formatted(command.id()));
         }
         turn.put(node.get().managingAt(command.managerAddress()));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     /// Moves the node's tasks immediately, without waiting for missed heartbeats.
-    static Answer part(Command.PartNode command, Turn turn) {
+    static Response part(Command.PartNode command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Answers.missing("node", command.id());
+            return Responses.missing("node", command.id());
         }
         GuestControl.leave(command.id(), turn);
         turn.put(node.get().heard(Node.State.DOWN, "the node's host was shut down"));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     /// A manager that leaves stops being a manager, unless the others would lose their majority.
-    static Answer farewell(Command.FarewellNode command, Turn turn, Voters members) {
+    static Response farewell(Command.FarewellNode command, Turn turn, Voters members) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Answers.missing("node", command.id());
+            return Responses.missing("node", command.id());
         }
         GuestControl.leave(command.id(), turn);
         boolean stepsDown = node.get().isManager()
                 && demotion(node.get(), turn.view(), members).isEmpty();
         Node leaving = stepsDown ? node.get().inRole(Role.WORKER) : node.get();
         turn.put(leaving.heard(Node.State.DOWN, Node.Reason.LEFT, "the node left the swarm"));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
-    static Answer update(Command.UpdateNode command, Turn turn, Voters members) {
+    static Response update(Command.UpdateNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
-            return Answers.missing("node", command.id());
+            return Responses.missing("node", command.id());
         }
         Node node = found.get();
         if (!node.hadSpecAt(command.version())) {
-            return Answers.OUT_OF_SEQUENCE;
+            return Responses.OUT_OF_SEQUENCE;
         }
         boolean isDemoted = node.isManager() && command.spec().role() == Role.WORKER;
-        Optional<Answer> refusal = isDemoted ? demotion(node, turn.view(), members) : Optional.empty();
+        Optional<Response> refusal = isDemoted ? demotion(node, turn.view(), members) : Optional.empty();
         if (refusal.isPresent()) {
             return refusal.get();
         }
         turn.put(node.respecified(command.spec()));
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
     /// Why a manager cannot become a worker; empty if it can.
-    private static Optional<Answer> demotion(Node node, View view, Voters members) {
+    private static Optional<Response> demotion(Node node, View view, Voters members) {
         long managers = view.managers().size();
         if (managers <= 1) {
-            return Optional.of(Answers.precondition("attempting to demote the last manager of the swarm"));
+            return Optional.of(Responses.precondition("attempting to demote the last manager of the swarm"));
         }
         // Managers that were demoted before are about to go too.
         List<Id<Node>> staying = members.without(node.id()).stream()
                 .filter(id -> view.nodes().find(id).filter(Node::isManager).isPresent())
                 .toList();
         boolean isSafe = !members.members().containsKey(node.id()) || Voters.isMajority(members.answering(), staying);
-        return isSafe ? Optional.empty() : Optional.of(Answers.LOSS_OF_QUORUM);
+        return isSafe ? Optional.empty() : Optional.of(Responses.LOSS_OF_QUORUM);
     }
 
-    static Answer remove(Command.RemoveNode command, Turn turn, Voters members) {
+    static Response remove(Command.RemoveNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
-            return Answers.missing("node", command.id());
+            return Responses.missing("node", command.id());
         }
         Node node = found.get();
         if (node.actsAsManager() || members.members().containsKey(node.id())) {
-            return Answers.precondition(("node %s is a cluster manager and is a member of the raft cluster."
+            return Responses.precondition(("node %s is a cluster manager and is a member of the raft cluster."
                             + " It must be demoted to worker before removal")
                     .formatted(node.id()));
         }
@@ -133,7 +133,7 @@ final class NodeControl {
                 .sorted()
                 .toList();
         if (!command.force() && !volumes.isEmpty()) {
-            return Answers.precondition(
+            return Responses.precondition(
                     "node %s has the data of %s %s: move it with `panal volume move`, restore it elsewhere with `panal volume restore`, or use --force to lose it"
                             .formatted(
                                     node.hostname(),
@@ -141,7 +141,7 @@ final class NodeControl {
                                     String.join(", ", volumes)));
         }
         if (!command.force() && node.status().state() == Node.State.READY) {
-            return Answers.precondition("node %s is not down and can't be removed".formatted(node.id()));
+            return Responses.precondition("node %s is not down and can't be removed".formatted(node.id()));
         }
         // Their services end the tasks for which this turn has no room.
         for (Task task : turn.view().tasksOn(node.id())) {
@@ -151,6 +151,6 @@ final class NodeControl {
         }
         GuestControl.leave(node.id(), turn);
         turn.delete(Kind.NODE, node.id());
-        return Answers.done(node.id());
+        return Responses.done(node.id());
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class Repetition {
     /// The result of a repeated command if nothing shows whether the first attempt succeeded. The refusal of the
     /// second attempt would tell the client that nothing has happened.
-    public static final Answer UNKNOWN = new Answer.Unavailable(
+    public static final Response UNKNOWN = new Response.Unavailable(
             "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
 
     private Repetition() {}
@@ -65,7 +65,7 @@ public final class Repetition {
     }
 
     /// Refuses to create an object that the first attempt created and a user has removed since.
-    static Optional<Answer> refusal(Command command, View view) {
+    static Optional<Response> refusal(Command command, View view) {
         boolean isRemoved = switch (command) {
             case Command.CreateService created -> view.isRemoved(Kind.SERVICE, created.id());
             case Command.CreateNetwork created ->
@@ -78,14 +78,14 @@ public final class Repetition {
             case Command.CreateConfig created -> view.isRemoved(Kind.CONFIG, created.id());
             default -> false;
         };
-        return isRemoved ? Optional.of(Answers.exists("it was created before, and then removed")) : Optional.empty();
+        return isRemoved ? Optional.of(Responses.exists("it was created before, and then removed")) : Optional.empty();
     }
 
     /// The result of a command that was sent more than once.
     ///
     /// @param last the answer to the last attempt; the result of an earlier one is unknown
     /// @param now a state that is at least as new as this answer
-    public static Answer settled(Command command, Answer last, View now) {
+    public static Response settled(Command command, Response last, View now) {
         return switch (command) {
             case Command.CreateService created -> made(last, now, Kind.SERVICE, created.id());
             case Command.CreateNetwork created -> made(last, now, Kind.NETWORK, created.id());
@@ -104,8 +104,8 @@ public final class Repetition {
                         // A rollback's command contains the spec that the service should leave.
                         found -> changed.rollback()
                                 ? found.previousSpec()
-                                        .filter(former ->
-                                                former.equals(changed.spec().withScaledCount(former.replicas())))
+                                        .filter(previous ->
+                                                previous.equals(changed.spec().withScaledCount(previous.replicas())))
                                         .isPresent()
                                 : found.spec()
                                         .equals(changed.spec()
@@ -148,27 +148,29 @@ public final class Repetition {
         };
     }
 
-    private static <T extends Stored<T>> Answer made(Answer last, View now, Kind<T> kind, Id<T> id) {
-        if (last instanceof Answer.Conflict && now.isRemoved(kind, id)) {
-            return Answers.done(id, now.version());
+    private static <T extends Stored<T>> Response made(Response last, View now, Kind<T> kind, Id<T> id) {
+        if (last instanceof Response.Conflict && now.isRemoved(kind, id)) {
+            return Responses.done(id, now.version());
         }
         Optional<T> found = now.table(kind).find(id);
-        return last instanceof Answer.Conflict && found.isPresent()
-                ? Answers.done(id, found.get().meta().version().index())
+        return last instanceof Response.Conflict && found.isPresent()
+                ? Responses.done(id, found.get().meta().version().index())
                 : last;
     }
 
-    private static Answer gone(Answer last, Id<?> id, View now) {
-        return last instanceof Answer.Missing ? Answers.done(id, now.version()) : last;
+    private static Response gone(Response last, Id<?> id, View now) {
+        return last instanceof Response.Missing ? Responses.done(id, now.version()) : last;
     }
 
-    private static <T extends Stored<T>> Answer changed(
-            Answer last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
+    private static <T extends Stored<T>> Response changed(
+            Response last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
         Optional<T> found = objects.find(id).filter(isAsAsked);
-        if (!(last instanceof Answer.OutOfSequence)) {
+        if (!(last instanceof Response.OutOfSequence)) {
             return last;
         }
         // The first attempt may have succeeded, and another update followed it.
-        return found.isPresent() ? Answers.done(id, found.get().meta().version().index()) : UNKNOWN;
+        return found.isPresent()
+                ? Responses.done(id, found.get().meta().version().index())
+                : UNKNOWN;
     }
 }

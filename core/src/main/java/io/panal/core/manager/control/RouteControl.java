@@ -179,22 +179,23 @@ final class RouteControl {
     /// Why the swarm may not have these settings: with Traefik's labels, existing services get routes.
     static Optional<String> refusal(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
-        HttpsSettings former = turn.view().httpsSettings();
+        HttpsSettings previous = turn.view().httpsSettings();
         Optional<String> wrong = settings.secrets().stream()
                 .filter(name -> turn.view().secretNamed(name).isEmpty())
                 .findFirst()
                 .map("secret not found: %s"::formatted);
         if (wrong.isPresent()
                 || !settings.readsTraefikLabels()
-                || (former.readsTraefikLabels() && former.traefikEntryPoints().equals(settings.traefikEntryPoints()))) {
+                || (previous.readsTraefikLabels()
+                        && previous.traefikEntryPoints().equals(settings.traefikEntryPoints()))) {
             return wrong;
         }
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
         return then.servicesClaimingRoutes().stream()
                 .filter(service -> !Routes.of(service.spec(), then).isEmpty())
                 .flatMap(service -> refusal(service.spec(), service.id(), then)
-                        .map(why -> "cannot read Traefik's labels of service '%s': %s"
-                                .formatted(service.spec().name(), why))
+                        .map(reason -> "cannot read Traefik's labels of service '%s': %s"
+                                .formatted(service.spec().name(), reason))
                         .stream())
                 .findFirst();
     }
@@ -208,16 +209,16 @@ final class RouteControl {
                         .anyMatch(used -> used.id().equals(secret)));
     }
 
-    static Answer create(Command.CreateIssuer command, Turn turn) {
+    static Response create(Command.CreateIssuer command, Turn turn) {
         if (turn.view().issuer().isPresent()) {
-            return Answers.exists("the swarm has its keys for certificates already");
+            return Responses.exists("the swarm has its keys for certificates already");
         }
         turn.put(command.issuer());
-        return Answers.done(Issuer.ID);
+        return Responses.done(Issuer.ID);
     }
 
     /// Refuses a record that has changed since it was read, so that a former leader overwrites nothing.
-    static Answer store(Command.StoreCertificates command, Turn turn) {
+    static Response store(Command.StoreCertificates command, Turn turn) {
         boolean isStale = Stream.concat(command.put().stream(), command.gone().stream())
                 .anyMatch(next -> !turn.view()
                         .certificates()
@@ -227,13 +228,13 @@ final class RouteControl {
                         .version()
                         .equals(next.meta().version()));
         if (isStale) {
-            return Answers.OUT_OF_SEQUENCE;
+            return Responses.OUT_OF_SEQUENCE;
         }
         for (Certificate next : command.put()) {
             turn.put(next);
             turn.weigh(next.issued().map(issued -> issued.pem().length()).orElse(0));
         }
-        command.gone().forEach(former -> turn.delete(Kind.CERTIFICATE, former.id()));
-        return Answers.done(Issuer.ID);
+        command.gone().forEach(previous -> turn.delete(Kind.CERTIFICATE, previous.id()));
+        return Responses.done(Issuer.ID);
     }
 }

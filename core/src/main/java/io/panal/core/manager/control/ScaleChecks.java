@@ -22,10 +22,11 @@ final class ScaleChecks {
     /// A call by name passes no proxy, so a sleeping service would refuse it. A pair that exists already passes,
     /// so that its services can still be scaled and updated.
     private static Optional<String> ofCallers(Service service, View view) {
-        Optional<ServiceSpec> former = view.services().find(service.id()).map(Service::spec);
+        Optional<ServiceSpec> previous = view.services().find(service.id()).map(Service::spec);
         ServiceSpec spec = service.spec();
         for (String name : spec.extensions().dependsOn().keySet()) {
-            boolean isKnown = former.filter(was -> was.extensions().dependsOn().containsKey(name))
+            boolean isKnown = previous.filter(
+                            was -> was.extensions().dependsOn().containsKey(name))
                     .isPresent();
             if (!isKnown
                     && view.serviceNamed(name)
@@ -34,7 +35,7 @@ final class ScaleChecks {
                 return Optional.of(cannotWake(spec.name(), name));
             }
         }
-        if (!maySleep(spec) || former.filter(ScaleChecks::maySleep).isPresent()) {
+        if (!maySleep(spec) || previous.filter(ScaleChecks::maySleep).isPresent()) {
             return Optional.empty();
         }
         return view.services().all().stream()
@@ -127,9 +128,9 @@ final class ScaleChecks {
     }
 
     /// A stack's file without `replicas` arrives with 1.
-    static Optional<String> warning(Service former, ServiceSpec asked, Service stored) {
-        if (asked.replicas() == former.spec().replicas()) {
-            if (former.isAsleep() && asked.scalePolicy().isEmpty()) {
+    static Optional<String> warning(Service previous, ServiceSpec asked, Service stored) {
+        if (asked.replicas() == previous.spec().replicas()) {
+            if (previous.isAsleep() && asked.scalePolicy().isEmpty()) {
                 return Optional.of(
                         "service %1$s was asleep, and no request wakes it now: `docker service scale %1$s=1` starts it"
                                 .formatted(asked.name()));

@@ -23,20 +23,20 @@ import java.util.stream.Stream;
 final class ServiceChecks {
     private ServiceChecks() {}
 
-    static Optional<Answer> refusal(ServiceSpec spec, View view, Limits limits) {
+    static Optional<Response> refusal(ServiceSpec spec, View view, Limits limits) {
         return number(spec.withScaledCount(Long.MAX_VALUE).mode(), limits)
-                .or(() -> ExtensionChecks.refusal(spec, view).map(Answers::invalid))
+                .or(() -> ExtensionChecks.refusal(spec, view).map(Responses::invalid))
                 .or(() -> placement(spec.taskTemplate()))
                 .or(() -> networks(spec, view))
                 .or(() -> files(spec, view));
     }
 
-    private static Optional<Answer> invalid(String why) {
-        return Optional.of(Answers.invalid(why));
+    private static Optional<Response> invalid(String reason) {
+        return Optional.of(Responses.invalid(reason));
     }
 
     /// Protects the managers' memory from a typing error in the number of replicas.
-    private static Optional<Answer> number(Mode mode, Limits limits) {
+    private static Optional<Response> number(Mode mode, Limits limits) {
         long tasks = switch (mode) {
             case Mode.Replicated replicated -> replicated.count();
             case Mode.ReplicatedJob job ->
@@ -49,23 +49,23 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Answer> placement(TaskSpec spec) {
+    private static Optional<Response> placement(TaskSpec spec) {
         for (String expression :
                 spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of())) {
             try {
                 Constraint.parse(expression);
             } catch (Constraint.Malformed malformed) {
-                return Optional.of(new Answer.Refused("rpc error: code = Unknown desc = " + malformed.getMessage()));
+                return Optional.of(new Response.Refused("rpc error: code = Unknown desc = " + malformed.getMessage()));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<Answer> networks(ServiceSpec spec, View view) {
-        for (TaskSpec.NetworkTarget wanted : spec.wantedNetworks()) {
-            Optional<Network> network = Attachments.resolved(wanted.target(), view);
+    private static Optional<Response> networks(ServiceSpec spec, View view) {
+        for (TaskSpec.NetworkTarget requested : spec.desiredNetworks()) {
+            Optional<Network> network = Attachments.resolved(requested.target(), view);
             if (network.isEmpty()) {
-                return Optional.of(new Answer.Missing("network %s not found".formatted(wanted.target())));
+                return Optional.of(new Response.Missing("network %s not found".formatted(requested.target())));
             }
             if (network.filter(found -> found.spec().ingress()).isPresent()) {
                 return invalid("Service cannot be explicitly attached to the ingress network \"%s\""
@@ -74,20 +74,21 @@ final class ServiceChecks {
         }
         if (!spec.ingressPorts().isEmpty() && Attachments.ingress(view).isEmpty()) {
             return Optional.of(
-                    Answers.precondition("service needs ingress network, but no ingress network is present"));
+                    Responses.precondition("service needs ingress network, but no ingress network is present"));
         }
         return hostAlone(spec, view);
     }
 
     /// A task in the host's network has no address of its own, so neither published ports nor other networks can
     /// lead to it.
-    private static Optional<Answer> hostAlone(ServiceSpec spec, View view) {
+    private static Optional<Response> hostAlone(ServiceSpec spec, View view) {
         boolean onHost = Attachments.isOnHost(spec, view);
         if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
             return invalid("a service on network host cannot publish a port on one address: its program chooses where"
                     + " it listens");
         }
-        boolean alone = spec.wantedNetworks().size() == 1 && spec.ingressPorts().isEmpty();
+        boolean alone =
+                spec.desiredNetworks().size() == 1 && spec.ingressPorts().isEmpty();
         return onHost && !alone
                 ? invalid("a service on network host cannot be on another network or publish ports through ingress:"
                         + " its tasks listen on their node's own ports")
@@ -97,28 +98,28 @@ final class ServiceChecks {
     /// A secret or config in a service's spec.
     ///
     /// @param there the stored object with this id and name
-    private record Wanted(String kind, String name, Optional<Kept> there) {}
+    private record FileReference(String kind, String name, Optional<Kept> there) {}
 
     private record Kept(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating, String data) {}
 
-    private static Optional<Answer> files(ServiceSpec spec, View view) {
+    private static Optional<Response> files(ServiceSpec spec, View view) {
         return spec.taskTemplate().containerSpec().flatMap(container -> {
-            Stream<Wanted> secrets = container.secrets().stream()
-                    .map(each -> new Wanted(
+            Stream<FileReference> secrets = container.secrets().stream()
+                    .map(each -> new FileReference(
                             "secret",
                             each.secretName(),
                             find(view.secrets(), each.secretId())
                                     .map(Secret::spec)
                                     .map(secret -> new Kept(secret.name(), secret.templating(), secret.data()))));
-            Stream<Wanted> configs = container.configs().stream()
-                    .map(each -> new Wanted(
+            Stream<FileReference> configs = container.configs().stream()
+                    .map(each -> new FileReference(
                             "config",
                             each.configName(),
                             find(view.configs(), each.configId())
                                     .map(Config::spec)
                                     .map(config -> new Kept(config.name(), config.templating(), config.data()))));
             return Stream.concat(secrets, configs)
-                    .flatMap(wanted -> refusal(wanted, container).stream())
+                    .flatMap(requested -> refusal(requested, container).stream())
                     .findFirst();
         });
     }
@@ -127,16 +128,16 @@ final class ServiceChecks {
         return id.isEmpty() ? Optional.empty() : table.find(new Id<>(id));
     }
 
-    private static Optional<Answer> refusal(Wanted wanted, ContainerSpec container) {
-        Optional<Kept> file = wanted.there().filter(kept -> kept.name().equals(wanted.name()));
+    private static Optional<Response> refusal(FileReference requested, ContainerSpec container) {
+        Optional<Kept> file = requested.there().filter(kept -> kept.name().equals(requested.name()));
         if (file.isEmpty()) {
-            return invalid("%s not found: %s".formatted(wanted.kind(), wanted.name()));
+            return invalid("%s not found: %s".formatted(requested.kind(), requested.name()));
         }
         // Refuses templates that insert a file which the service does not have. Otherwise its tasks would get an
         // incomplete file.
         return file.filter(kept -> FileTemplate.isTemplate(kept.templating()))
                 .flatMap(kept -> FileTemplate.missing(kept.data(), container))
                 .flatMap(missing -> invalid("expanding %s failed: %s not found: add it to the service too"
-                        .formatted(wanted.name(), missing.replace(" ", " target "))));
+                        .formatted(requested.name(), missing.replace(" ", " target "))));
     }
 }

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
 final class ServiceControl {
     private ServiceControl() {}
 
-    static Answer create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
+    static Response create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
         ServiceSpec spec = command.spec();
-        Optional<Answer> refusal =
+        Optional<Response> refusal =
                 ServiceChecks.refusal(spec, turn.view(), turn.limits()).or(() -> portRefusal(spec, command.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
         if (turn.view().serviceNamed(spec.name()).isPresent()) {
-            return new Answer.NameTaken(
+            return new Response.NameTaken(
                     "rpc error: code = AlreadyExists desc = name conflicts with an existing object: service %s already exists"
                             .formatted(spec.name()));
         }
@@ -58,12 +58,12 @@ final class ServiceControl {
     }
 
     /// The names of volumes may contain the service's id, so they are checked last.
-    private static Answer stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
+    private static Response stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Optional<String> why =
+        Optional<String> reason =
                 ScaleChecks.refusal(service, before).or(() -> VolumeChecks.refusal(service, before, unclaimed));
-        if (why.isPresent()) {
-            return Answers.invalid(why.get());
+        if (reason.isPresent()) {
+            return Responses.invalid(reason.get());
         }
         revision.fresh().ifPresent(turn::put);
         turn.put(service);
@@ -71,18 +71,18 @@ final class ServiceControl {
         LabelErrors.of(service.spec()).forEach(error -> warnings.add(error.message()));
         warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
         warnings.addAll(RouteControl.warnings(service.spec(), before));
-        return new Answer.Done(service.id().value(), 0, warnings);
+        return new Response.Done(service.id().value(), 0, warnings);
     }
 
-    private static Optional<Answer> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
+    private static Optional<Response> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
         for (PortConfig port : spec.ports()) {
             if (PublishedPorts.isRegistrys(turn.view(), port)) {
-                return Optional.of(Answers.invalid(
+                return Optional.of(Responses.invalid(
                         "port '%d' is already in use by the swarm's own registry: `panal registry stop` frees it"
                                 .formatted(port.publishedPort())));
             }
-            Optional<Answer> refusal = PublishedPorts.conflict(turn.view(), port, self)
-                    .map(holder -> Answers.invalid("port '%d' is already in use by service '%s' (%s) as %s"
+            Optional<Response> refusal = PublishedPorts.conflict(turn.view(), port, self)
+                    .map(holder -> Responses.invalid("port '%d' is already in use by service '%s' (%s) as %s"
                             .formatted(
                                     port.publishedPort(),
                                     holder.service().spec().name(),
@@ -92,25 +92,25 @@ final class ServiceControl {
                 return refusal;
             }
         }
-        return RouteControl.refusal(spec, self, turn.view()).map(Answers::invalid);
+        return RouteControl.refusal(spec, self, turn.view()).map(Responses::invalid);
     }
 
-    static Answer update(Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
+    static Response update(Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Service> found = turn.view().services().find(command.id());
         if (found.isEmpty()) {
-            return Answers.missing("service", command.id());
+            return Responses.missing("service", command.id());
         }
         Service service = found.get();
-        if (Answers.isOutOfSequence(service, command.version()) && !service.isOnlyScaledSince(command.version())) {
-            return Answers.OUT_OF_SEQUENCE;
+        if (Responses.isOutOfSequence(service, command.version()) && !service.isOnlyScaledSince(command.version())) {
+            return Responses.OUT_OF_SEQUENCE;
         }
         if (command.rollback()) {
             return rollBack(service, command, turn);
         }
         ServiceSpec spec = command.spec();
-        Optional<Answer> refusal = ServiceChecks.refusal(spec, turn.view(), turn.limits())
+        Optional<Response> refusal = ServiceChecks.refusal(spec, turn.view(), turn.limits())
                 .or(() -> changeRefusal(service, spec))
-                .or(() -> PortAddressChecks.refusal(service.spec(), spec).map(Answers::invalid))
+                .or(() -> PortAddressChecks.refusal(service.spec(), spec).map(Responses::invalid))
                 .or(() -> portRefusal(spec, service.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
@@ -127,84 +127,84 @@ final class ServiceControl {
         next = deployed(isKept ? service : next, command.deployment(), turn);
         next = switches ? next.switchedTo(spec.replicas(), turn.now()) : next;
         next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.awakenedForUpdate(turn.now()) : next;
-        Answer answer = stored(next, revision, turn, unclaimed);
-        return answer instanceof Answer.Done(String id, long version, List<String> warnings)
-                ? new Answer.Done(
+        Response response = stored(next, revision, turn, unclaimed);
+        return response instanceof Response.Done(String id, long version, List<String> warnings)
+                ? new Response.Done(
                         id,
                         version,
                         Stream.concat(warnings.stream(), ScaleChecks.warning(service, spec, next).stream())
                                 .toList())
-                : answer;
+                : response;
     }
 
     /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the
     /// update is forced.
     private static Service again(Service service, Turn turn) {
         boolean isForced = service.previousSpec()
-                .filter(former -> former.taskTemplate().forceUpdate()
+                .filter(previous -> previous.taskTemplate().forceUpdate()
                         != service.spec().taskTemplate().forceUpdate())
                 .isPresent();
         boolean isScheduled = service.spec().extensions().schedule().isPresent();
         if (service.jobStatus().isEmpty()) {
             return service;
         }
-        JobStatus former = service.jobStatus().get();
+        JobStatus previous = service.jobStatus().get();
         if (!isScheduled) {
-            return service.iterated(former.again(turn.now()));
+            return service.iterated(previous.again(turn.now()));
         }
-        JobStatus settled = former.settled(turn.shown());
+        JobStatus settled = previous.settled(turn.shown());
         boolean isRunning = turn.view().tasksOf(service.id()).stream().anyMatch(Task::isLive);
         return service.iterated(isForced ? settled.again(turn.now()) : isRunning ? settled : settled.awaitingItsTime());
     }
 
-    private static Optional<Answer> changeRefusal(Service service, ServiceSpec spec) {
+    private static Optional<Response> changeRefusal(Service service, ServiceSpec spec) {
         if (!service.spec().name().equals(spec.name())) {
-            return Optional.of(Answers.unimplemented("renaming services is not supported"));
+            return Optional.of(Responses.unimplemented("renaming services is not supported"));
         }
         return service.spec().mode().getClass().equals(spec.mode().getClass())
                 ? Optional.empty()
-                : Optional.of(Answers.unimplemented("service mode change is not allowed"));
+                : Optional.of(Responses.unimplemented("service mode change is not allowed"));
     }
 
-    private static Answer rollBack(Service service, Command.UpdateService command, Turn turn) {
-        Optional<ServiceSpec> former = service.previousSpec();
-        if (former.isEmpty()) {
-            return Answers.precondition("service %s does not have a previous spec".formatted(service.id()));
+    private static Response rollBack(Service service, Command.UpdateService command, Turn turn) {
+        Optional<ServiceSpec> previous = service.previousSpec();
+        if (previous.isEmpty()) {
+            return Responses.precondition("service %s does not have a previous spec".formatted(service.id()));
         }
         // Objects that the previous spec names may have been removed since.
-        Optional<Answer> refusal = ServiceChecks.refusal(former.get(), turn.view(), turn.limits())
-                .or(() -> portRefusal(former.get(), service.id(), turn));
+        Optional<Response> refusal = ServiceChecks.refusal(previous.get(), turn.view(), turn.limits())
+                .or(() -> portRefusal(previous.get(), service.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
         Revisions.Choice revision =
-                Revisions.forSpec(service.id(), former.get(), new Revisions.Access(command.registryAuth(), ""), turn);
+                Revisions.forSpec(service.id(), previous.get(), new Revisions.Access(command.registryAuth(), ""), turn);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = deployed(
-                again(service.reverted(former.get(), revision.id(), status), turn), command.deployment(), turn);
-        Optional<String> why =
+                again(service.reverted(previous.get(), revision.id(), status), turn), command.deployment(), turn);
+        Optional<String> reason =
                 ScaleChecks.refusal(reverted, turn.view()).or(() -> VolumeWriters.refusal(reverted, turn.view()));
-        if (why.isPresent()) {
-            return Answers.invalid(why.get());
+        if (reason.isPresent()) {
+            return Responses.invalid(reason.get());
         }
         revision.fresh().ifPresent(turn::put);
         List<String> warnings = VolumeChecks.warnings(reverted, turn.view());
         turn.put(reverted);
-        return new Answer.Done(service.id().value(), 0, warnings);
+        return new Response.Done(service.id().value(), 0, warnings);
     }
 
     /// The name is free immediately; the tasks stop afterwards.
-    static Answer remove(Command.RemoveService command, Turn turn) {
+    static Response remove(Command.RemoveService command, Turn turn) {
         if (turn.view().services().find(command.id()).isEmpty()) {
-            return Answers.missing("service", command.id());
+            return Responses.missing("service", command.id());
         }
         turn.delete(Kind.SERVICE, command.id());
-        return Answers.done(command.id());
+        return Responses.done(command.id());
     }
 
-    static Answer rebalance(Command.RebalanceServices command, Turn turn) {
+    static Response rebalance(Command.RebalanceServices command, Turn turn) {
         Rebalancer.begin(command.ids(), turn);
-        return Answers.done(turn.view().cluster().orElseThrow().id());
+        return Responses.done(turn.view().cluster().orElseThrow().id());
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class UserControl {
     private UserControl() {}
 
-    static Answer put(Command.PutUser command, Turn turn) {
+    static Response put(Command.PutUser command, Turn turn) {
         User user = command.user();
         View view = turn.view();
         if (view.users()
@@ -21,33 +21,33 @@ final class UserControl {
                         .map(known -> known.meta().version().index())
                         .orElse(0L)
                 != command.version()) {
-            return Answers.OUT_OF_SEQUENCE;
+            return Responses.OUT_OF_SEQUENCE;
         }
         if (view.userNamed(user.name())
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "user %1$s exists already: `panal user update %1$s` changes it".formatted(user.name()));
         }
         if (view.userWithKey(user.key().fingerprint())
                 .filter(other -> !other.id().equals(user.id()))
                 .isPresent()) {
-            return new Answer.Conflict("another user has or had this key: make a new one");
+            return new Response.Conflict("another user has or had this key: make a new one");
         }
         view.users().all().stream()
                 .filter(other -> other.isRemoved() && other.key().expiresAt().isBefore(turn.shown()))
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));
         turn.put(user);
-        return Answers.done(user.id());
+        return Responses.done(user.id());
     }
 
-    static Answer put(Command.PutUserAuthority command, Turn turn) {
+    static Response put(Command.PutUserAuthority command, Turn turn) {
         turn.put(turn.view()
                 .userAuthority()
                 .orElse(command.authority())
                 .withHosts(command.authority().hosts()));
-        return Answers.done(UserAuthority.ID);
+        return Responses.done(UserAuthority.ID);
     }
 
     /// An object that is gone passes, because its command then fails by itself.

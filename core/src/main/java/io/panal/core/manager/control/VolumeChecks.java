@@ -78,7 +78,7 @@ final class VolumeChecks {
         List<String> warnings = new ArrayList<>();
         LabelChecks.conflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
-        view.services().find(service.id()).ifPresent(former -> warnings.addAll(partings(former, service, view)));
+        view.services().find(service.id()).ifPresent(previous -> warnings.addAll(partings(previous, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
@@ -113,16 +113,17 @@ final class VolumeChecks {
     }
 
     /// The data that a service no longer finds where it was.
-    private static List<String> partings(Service former, Service next, View view) {
+    private static List<String> partings(Service previous, Service next, View view) {
         List<String> warnings = new ArrayList<>();
         Set<String> kept = VolumeUse.all(next).map(VolumeUse::name).collect(Collectors.toCollection(TreeSet::new));
-        VolumeUse.all(former)
+        VolumeUse.all(previous)
                 .filter(use -> use.isPinned() && use.isWritable() && !use.isOfSlot() && !kept.contains(use.name()))
                 .flatMap(use -> view.volumeNamed(use.name()).stream())
                 .forEach(volume -> warnings.add("service %s leaves its data behind: volume %s is on %s, and stays there"
                         .formatted(
                                 next.spec().name(), volume.name(), volume.home().hostname())));
-        if (next.spec().replicas() > 0 && next.spec().replicas() < former.spec().replicas()) {
+        if (next.spec().replicas() > 0
+                && next.spec().replicas() < previous.spec().replicas()) {
             VolumeUse.all(next)
                     .filter(VolumeUse::isOfSlot)
                     .flatMap(use -> view.volumeNamed(use.name()).stream())
@@ -132,8 +133,8 @@ final class VolumeChecks {
                             warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
         }
         Stream.concat(
-                        VolumeUse.displaced(places(former), places(next)).stream(),
-                        VolumeUse.reconfigured(options(former), options(next)).stream())
+                        VolumeUse.displaced(places(previous), places(next)).stream(),
+                        VolumeUse.reconfigured(options(previous), options(next)).stream())
                 .forEach(what ->
                         warnings.add("service %s %s".formatted(next.spec().name(), what)));
         return warnings;

@@ -23,12 +23,12 @@ import java.util.stream.Stream;
 final class VolumeControl {
     private VolumeControl() {}
 
-    static Answer apply(Command.ChangeVolume command, Turn turn) {
+    static Response apply(Command.ChangeVolume command, Turn turn) {
         Optional<Volume> found = turn.view().volumeNamed(command.name());
         if (found.isEmpty()
                 && !(command.request() instanceof VolumeRequest.Restore
                         || command.request() instanceof VolumeRequest.Adopt)) {
-            return new Answer.Missing(
+            return new Response.Missing(
                     "volume %s not found: `panal volume ls` lists the pinned volumes; `docker volume` on its node manages any other"
                             .formatted(command.name()));
         }
@@ -62,22 +62,22 @@ final class VolumeControl {
                 .anyMatch(Optional.of(id)::equals);
     }
 
-    private static Answer begun(String id) {
-        return new Answer.Done(id, 0, List.of());
+    private static Response begun(String id) {
+        return new Response.Done(id, 0, List.of());
     }
 
-    private static Answer move(Volume volume, VolumeRequest.Move move, Turn turn) {
+    private static Response move(Volume volume, VolumeRequest.Move move, Turn turn) {
         View view = turn.view();
         Optional<Node> target = view.nodes().find(move.target());
         if (knows(volume, move.id())) {
             return begun(move.id());
         }
         if (target.isEmpty()) {
-            return Answers.missing("node", move.target());
+            return Responses.missing("node", move.target());
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
         List<Volume> moving = Transfers.away(group, move.target(), view);
-        Optional<String> why = Stream.concat(Stream.of(volume), moving.stream())
+        Optional<String> reason = Stream.concat(Stream.of(volume), moving.stream())
                 .flatMap(each -> Transfers.obstacle(each, view).stream())
                 .findFirst()
                 .or(() -> volume.isOwnedBy(move.target())
@@ -85,19 +85,19 @@ final class VolumeControl {
                                 .formatted(volume.name(), target.get().hostname()))
                         : Destinations.refusal(group, target.get(), view))
                 .or(() -> move.leavesBinds() ? Optional.empty() : Transfers.leftBehind(group, volume));
-        if (why.isPresent()) {
-            return new Answer.Conflict(why.get());
+        if (reason.isPresent()) {
+            return new Response.Conflict(reason.get());
         }
         Transfers.begin(moving, Volume.Transfer.begun(move.id(), move.target(), Optional.empty()), turn);
         return begun(move.id());
     }
 
-    private static Answer restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
+    private static Response restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
         View view = turn.view();
         Volume saved = view.volumeNamed(restore.source()).orElse(volume);
         Optional<Secret> secret = BackupRuns.repository(restore.repository(), saved, view);
         if (secret.isEmpty()) {
-            return new Answer.Refused(BackupRuns.lacking(restore.repository(), saved, "--from"));
+            return new Response.Refused(BackupRuns.lacking(restore.repository(), saved, "--from"));
         }
         Map<String, Volume.Backup> sources = new TreeMap<>();
         restore.companions()
@@ -116,10 +116,10 @@ final class VolumeControl {
         return replace(volume, new Replacement(restore.id(), restore.target(), sources), turn);
     }
 
-    private static Answer adopt(Volume volume, VolumeRequest.Adopt adopt, Turn turn) {
+    private static Response adopt(Volume volume, VolumeRequest.Adopt adopt, Turn turn) {
         if (volume.isOwnedBy(adopt.node())
                 && volume.name().equals(adopt.copies().get(volume.name()))) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "that copy is volume %1$s already: name another one of `panal volume copies %1$s`"
                             .formatted(volume.name()));
         }
@@ -131,7 +131,7 @@ final class VolumeControl {
     /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.Backup> sources) {}
 
-    private static Answer replace(Volume volume, Replacement asked, Turn turn) {
+    private static Response replace(Volume volume, Replacement asked, Turn turn) {
         View view = turn.view();
         if (knows(volume, asked.id())) {
             return begun(asked.id());
@@ -141,14 +141,15 @@ final class VolumeControl {
             if (!VolumeUse.isName(name)
                     || !VolumeUse.isName(each.getValue().volume())
                     || name.length() > VolumeChecks.NAME_CHARACTERS_MAX) {
-                return new Answer.Refused(
+                return new Response.Refused(
                         "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
             }
             Optional<Volume> busy = view.volumeNamed(name)
                     .filter(stored ->
                             stored.transfer().isPresent() || stored.condition().state() == Volume.State.REMOVING);
             if (busy.isPresent()) {
-                return new Answer.Conflict(Transfers.obstacle(busy.get(), view).orElseThrow());
+                return new Response.Conflict(
+                        Transfers.obstacle(busy.get(), view).orElseThrow());
             }
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
@@ -159,15 +160,15 @@ final class VolumeControl {
                         .filter(Filters::takesTasks)
                         .or(() -> Destinations.forGroup(group, "", view));
         if (target.isEmpty()) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "no node suits the services of volume %s: add a node, or change their constraints"
                             .formatted(volume.name()));
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();
-        Optional<String> why = isHome ? Optional.empty() : Destinations.refusal(group, target.get(), view);
-        if (why.isPresent()) {
-            return new Answer.Conflict(why.get());
+        Optional<String> reason = isHome ? Optional.empty() : Destinations.refusal(group, target.get(), view);
+        if (reason.isPresent()) {
+            return new Response.Conflict(reason.get());
         }
         asked.sources()
                 .forEach((name, source) -> turn.put(named(name, turn)
@@ -176,30 +177,30 @@ final class VolumeControl {
         return begun(asked.id());
     }
 
-    private static Answer backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
+    private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
         var asked = new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
         return run(volume, asked, turn);
     }
 
-    private static Answer verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
+    private static Response verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
         var asked = new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command()), false);
         return run(volume, asked, turn);
     }
 
-    private static Answer run(Volume volume, BackupRuns.Asked asked, Turn turn) {
+    private static Response run(Volume volume, BackupRuns.Asked asked, Turn turn) {
         if (knows(volume, asked.id())) {
             return begun(asked.id());
         }
         if (BackupRuns.repository(asked.repository(), volume, turn.view()).isEmpty()) {
-            return new Answer.Refused(
+            return new Response.Refused(
                     BackupRuns.lacking(asked.repository(), volume, asked.check().isEmpty() ? "--to" : "--from"));
         }
         return BackupRuns.begin(volume, asked, turn)
-                .<Answer>map(Answer.Conflict::new)
+                .<Response>map(Response.Conflict::new)
                 .orElseGet(() -> begun(asked.id()));
     }
 
-    private static Answer cancel(Volume volume, Turn turn) {
+    private static Response cancel(Volume volume, Turn turn) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
             Transfers.abort(
@@ -210,42 +211,43 @@ final class VolumeControl {
             String id = volume.backups().current().get().id();
             BackupRuns.abort(volume, Volume.Outcome.cancelled(id, turn.now(), ""), turn);
         } else {
-            return new Answer.Conflict("no move, restore or backup of volume %s is under way".formatted(volume.name()));
+            return new Response.Conflict(
+                    "no move, restore or backup of volume %s is under way".formatted(volume.name()));
         }
-        return Answers.done(volume.id());
+        return Responses.done(volume.id());
     }
 
-    private static Answer forget(Volume volume, long epoch, Turn turn) {
+    private static Response forget(Volume volume, long epoch, Turn turn) {
         if (volume.transfer().isPresent() || volume.owner().isEmpty()) {
-            return new Answer.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
+            return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
         }
         if (volume.home().epoch() != epoch) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
         }
         turn.put(volume.givenUp());
-        return Answers.done(volume.id());
+        return Responses.done(volume.id());
     }
 
-    private static Answer remove(Volume volume, Turn turn) {
+    private static Response remove(Volume volume, Turn turn) {
         View view = turn.view();
         String users = view.servicesMounting(volume.name()).stream()
                 .map(service -> service.spec().name())
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!users.isEmpty()) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "volume %s is in use by %s: remove the services first".formatted(volume.name(), users));
         }
         if (volume.transfer().isPresent()) {
-            return new Answer.Conflict(Transfers.obstacle(volume, view).orElseThrow());
+            return new Response.Conflict(Transfers.obstacle(volume, view).orElseThrow());
         }
         if (volume.owner()
                         .flatMap(view.nodes()::find)
                         .filter(node -> !node.isDown())
                         .isEmpty()
                 && volume.owner().isPresent()) {
-            return new Answer.Conflict(
+            return new Response.Conflict(
                     "volume %1$s is on %2$s, which is down or removed, so its files cannot be deleted: wait for the node, or use `panal volume forget %1$s`"
                             .formatted(volume.name(), volume.home().hostname()));
         }
@@ -253,6 +255,6 @@ final class VolumeControl {
             turn.put(volume.withCondition(new Volume.Condition(
                     Volume.State.REMOVING, volume.condition().sizeBytes(), "")));
         }
-        return Answers.done(volume.id());
+        return Responses.done(volume.id());
     }
 }

@@ -110,27 +110,27 @@ final class AgentSession {
     }
 
     /// @return the orders to send, with the next generation; empty if nothing has changed
-    Optional<Assignments> tell(Assignments wanted, long state) {
+    Optional<Assignments> tell(Assignments desired, long state) {
         version = matched(state);
         stale = tasks.nextStop();
         outSince.keySet().retainAll(tasks.leaving());
         // The network can contain thousands of services, so it is compared only once.
         boolean isSameNetwork =
-                told.map(Assignments::network).filter(wanted.network()::equals).isPresent();
-        if (isSameNetwork && told.filter(former -> isSame(former, wanted)).isPresent()) {
+                told.map(Assignments::network).filter(desired.network()::equals).isPresent();
+        if (isSameNetwork && told.filter(previous -> isSame(previous, desired)).isPresent()) {
             version = state;
             return Optional.empty();
         }
         Assignments next = new Assignments(
                 told.map(Assignments::generation).orElse(0L) + 1,
-                wanted.tasks(),
-                wanted.volumes(),
-                wanted.network(),
-                wanted.managers(),
-                wanted.heartbeat(),
-                wanted.role(),
-                wanted.trust(),
-                wanted.membership());
+                desired.tasks(),
+                desired.volumes(),
+                desired.network(),
+                desired.managers(),
+                desired.heartbeat(),
+                desired.role(),
+                desired.trust(),
+                desired.membership());
         if (!isSameNetwork) {
             await(next.generation());
         }

@@ -173,8 +173,8 @@ public final class Dispatcher {
         // Ends the session with the most reports instead of the latest one, so that one node cannot block the
         // others' reports.
         while (inbox.waiting() >= limits.waitingReports()) {
-            String why = "%d reports are already waiting: connect again later".formatted(inbox.waiting());
-            inbox.dropMost().ifPresent(loudest -> part(loudest, why));
+            String reason = "%d reports are already waiting: connect again later".formatted(inbox.waiting());
+            inbox.dropMost().ifPresent(loudest -> part(loudest, reason));
         }
         if (isCurrent(event.node(), event.session())) {
             inbox.add(event);
@@ -198,9 +198,9 @@ public final class Dispatcher {
         return unclaimed;
     }
 
-    private void part(Id<Node> node, String why) {
+    private void part(Id<Node> node, String reason) {
         Optional.ofNullable(sessions.remove(node))
-                .map(session -> new ManagerEffect.EndSession(node, session.name(), why))
+                .map(session -> new ManagerEffect.EndSession(node, session.name(), reason))
                 .ifPresent(partings::add);
     }
 

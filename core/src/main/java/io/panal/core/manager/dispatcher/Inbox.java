@@ -185,7 +185,7 @@ final class Inbox {
     /// global service or job would take its node for one without a task.
     private static TaskStatus failedIfFinal(TaskStatus news, Task task, View view) {
         boolean isFinal = news.state() == TaskState.SHUTDOWN
-                && task.isWanted()
+                && task.isDesired()
                 && view.revisionOf(task)
                         .spec()
                         .restart()

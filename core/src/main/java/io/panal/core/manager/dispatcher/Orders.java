@@ -82,7 +82,7 @@ final class Orders {
 
     private static Assignments.Trust trust(Cluster.Authority authority) {
         return new Assignments.Trust(
-                authority.caCertificate(), authority.wanted().certIssuerPublicKey());
+                authority.caCertificate(), authority.desired().certIssuerPublicKey());
     }
 
     static Assignment assignment(Task task, TaskState desired, Common common) {
@@ -124,7 +124,7 @@ final class Orders {
     private static List<Assignment.Claim> claims(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()
-                : VolumeClaims.wanted(task, view).stream()
+                : VolumeClaims.desired(task, view).stream()
                         .filter(use -> view.volumeNamed(use.name()).isPresent())
                         .map(use -> new Assignment.Claim(use.name(), use.isExclusive()))
                         .toList();
@@ -136,6 +136,6 @@ final class Orders {
         if (task.desiredState() == TaskState.COMPLETE) {
             return task.isEnded() ? TaskState.SHUTDOWN : TaskState.RUNNING;
         }
-        return task.isEnded() && task.isWanted() ? TaskState.SHUTDOWN : task.desiredState();
+        return task.isEnded() && task.isDesired() ? TaskState.SHUTDOWN : task.desiredState();
     }
 }

@@ -111,7 +111,7 @@ final class TaskOrders {
 
     /// Whether other tasks of its service take over the connections of a task that should stop.
     private static boolean isLeaving(Task task, View view) {
-        return !task.isWanted()
+        return !task.isDesired()
                 && task.status().state() == TaskState.RUNNING
                 && task.networksAttachments().stream()
                         .anyMatch(attachment -> !attachment.addresses().isEmpty())
@@ -122,7 +122,7 @@ final class TaskOrders {
     /// The only task of a service has no successor before its volume has moved, so waiting would lengthen the stop.
     private static boolean isAloneAndMoving(Task task, View view) {
         return VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
-                && VolumeClaims.wanted(task, view).stream().noneMatch(VolumeUse::isOfSlot);
+                && VolumeClaims.desired(task, view).stream().noneMatch(VolumeUse::isOfSlot);
     }
 
     /// @return whether the task keeps running for now

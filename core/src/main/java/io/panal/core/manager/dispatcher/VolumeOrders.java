@@ -51,11 +51,11 @@ final class VolumeOrders {
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
         return volume.home().former().stream()
-                .filter(former -> former.node().equals(node))
+                .filter(previous -> previous.node().equals(node))
                 .findFirst()
-                .map(former -> former.isMoved() && !isConfirmed
+                .map(previous -> previous.isMoved() && !isConfirmed
                         ? new VolumeOrder.Hold()
-                        : new VolumeOrder.Release(former.isMoved()));
+                        : new VolumeOrder.Release(previous.isMoved()));
     }
 
     private static VolumeOrder.Own ownership(Volume volume, Id<Node> node, Orders.Common common) {

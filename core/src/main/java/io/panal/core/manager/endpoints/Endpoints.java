@@ -43,7 +43,7 @@ public final class Endpoints {
                 concerned.addAll(known.get().update(touched, view));
             } else {
                 meshes.remove(id);
-                known.ifPresent(former -> concerned.addAll(former.nodes()));
+                known.ifPresent(previous -> concerned.addAll(previous.nodes()));
                 network.ifPresent(next -> concerned.addAll(mesh(next, view).nodes()));
             }
         });

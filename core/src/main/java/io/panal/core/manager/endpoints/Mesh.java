@@ -160,16 +160,16 @@ final class Mesh {
         touched.nodes().forEach(id -> next.put(id, view.nodes().find(id).flatMap(this::member)));
         touched.guests().forEach(id -> next.put(id, view.guests().find(id).flatMap(guest -> member(guest, view))));
         touched.tasks().forEach(id -> next.put(id, follow(id, view, concerned)));
-        Pages<Place> formerPlaces = places;
-        Pages<Balanced> formerServices = services;
-        List<Named> formerNamed = named;
+        Pages<Place> previousPlaces = places;
+        Pages<Balanced> previousServices = services;
+        List<Named> previousNamed = named;
         List<Id<Node>> moved = replace(next);
         NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
         concerned.forEach(id -> balanced.put(id.value(), balanced(id, view)));
         services = services.with(balanced);
         named = touched.guests().isEmpty() && !hasStartingChanged ? named : named(view);
         hasStartingChanged = false;
-        if (places != formerPlaces || services != formerServices || !named.equals(formerNamed)) {
+        if (places != previousPlaces || services != previousServices || !named.equals(previousNamed)) {
             moved.addAll(nodes.keySet());
         }
         if (!moved.isEmpty()) {
@@ -186,10 +186,10 @@ final class Mesh {
         List<Id<Node>> moved = new ArrayList<>();
         NavigableMap<String, Optional<Place>> changes = new TreeMap<>();
         for (Id<?> id : next.keySet()) {
-            Optional.ofNullable(members.remove(id)).ifPresent(former -> {
-                former.places().forEach(place -> changes.put(place.peer().ip(), Optional.empty()));
-                nodes.computeIfPresent(former.node(), (_, count) -> count == 1 ? null : count - 1);
-                moved.add(former.node());
+            Optional.ofNullable(members.remove(id)).ifPresent(previous -> {
+                previous.places().forEach(place -> changes.put(place.peer().ip(), Optional.empty()));
+                nodes.computeIfPresent(previous.node(), (_, count) -> count == 1 ? null : count - 1);
+                moved.add(previous.node());
             });
         }
         next.forEach((id, found) -> found.ifPresent(member -> {
@@ -275,12 +275,12 @@ final class Mesh {
         concerned.add(task.serviceId());
         Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
         known.tasks++;
-        if (task.isWanted()
+        if (task.isDesired()
                 && task.status().state() == TaskState.STARTING
                 && !network.spec().ingress()) {
             view.services().find(task.serviceId()).ifPresent(service -> nameStarting(service, task, view));
         }
-        if (task.isWanted() && task.status().state() == TaskState.RUNNING) {
+        if (task.isDesired() && task.status().state() == TaskState.RUNNING) {
             view.services()
                     .find(task.serviceId())
                     .ifPresent(service -> known.changes.put(
@@ -290,7 +290,7 @@ final class Mesh {
                                     address.get(),
                                     others(service, task, view),
                                     network.spec().ingress()
-                                            ? RoutedTasks.formerRoutes(service, task, view)
+                                            ? RoutedTasks.previousRoutes(service, task, view)
                                             : List.of(),
                                     attachment(task.networksAttachments())
                                                     .filter(Task.Attachment::forRoutes)
@@ -308,7 +308,7 @@ final class Mesh {
     /// task, because a client that only reads would wait forever. If the task has not been replaced, the node may
     /// only be silent, and the task may still answer.
     private static boolean isGivenUp(Task task, Node node) {
-        return node.isDown() && !task.isWanted();
+        return node.isDown() && !task.isDesired();
     }
 
     /// A service in this network; empty if it has no address, task or route here.

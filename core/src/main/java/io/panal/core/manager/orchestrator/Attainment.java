@@ -15,14 +15,14 @@ import java.util.Optional;
 ///
 /// If a task has a health check, it counts as running only after the check has succeeded.
 ///
-/// @param wanted tasks that should run, or complete in a job
+/// @param desired tasks that should run, or complete in a job
 /// @param together tasks that must start before the service counts as started; one is enough for a job
 /// @param started how many of them have started, healthy or not
 /// @param completed tasks that succeeded and will not start again
 /// @param failure why the last failed task failed
 /// @param isEndless whether tasks start again after success
 record Attainment(
-        long wanted,
+        long desired,
         long together,
         long started,
         long running,
@@ -38,7 +38,7 @@ record Attainment(
                 .values()
                 .stream()
                 .toList();
-        long wanted = switch (service.spec().mode()) {
+        long desired = switch (service.spec().mode()) {
             case Mode.Replicated replicated -> replicated.count();
             // No node may take it yet: one task is awaited all the same.
             case Mode.Global _ ->
@@ -47,8 +47,8 @@ record Attainment(
             case Mode.GlobalJob _ -> Math.max(1, slots.size());
         };
         return new Attainment(
-                wanted,
-                Jobs.isJob(service) ? Math.min(1, wanted) : wanted,
+                desired,
+                Jobs.isJob(service) ? Math.min(1, desired) : desired,
                 slots.stream()
                         .map(slot -> slot.newest().status())
                         .filter(Attainment::hasStarted)
@@ -89,7 +89,7 @@ record Attainment(
             case SERVICE_COMPLETED_SUCCESSFULLY ->
                 isEndless
                         ? Optional.of("to complete, which it never does: its restart policy is \"any\"")
-                        : missing("to complete", completed, wanted);
+                        : missing("to complete", completed, desired);
         };
     }
 
@@ -97,7 +97,7 @@ record Attainment(
         if (done >= all) {
             return Optional.empty();
         }
-        String ended = failure.map(why -> "; one has failed: " + why).orElse("");
+        String ended = failure.map(reason -> "; one has failed: " + reason).orElse("");
         return Optional.of("%s: %d of %d tasks%s".formatted(what, done, all, ended));
     }
 }

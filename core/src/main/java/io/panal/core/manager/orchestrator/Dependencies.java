@@ -54,13 +54,15 @@ public final class Dependencies {
                                     task.origin(),
                                     origin -> awaited(origin, view).map(Awaited::sentence))
                             .or(() -> preparation.awaited(task));
-            reason.ifPresent(why -> {
+            reason.ifPresent(text -> {
                 held.add(task.id());
-                if (!task.status().err().equals(why)
+                if (!task.status().err().equals(text)
                         && VolumeWriters.awaited(task, view).isEmpty()
                         && turn.takes(task)) {
                     turn.put(task.waitingBecause(
-                            Reason.DEPENDENCY, why, isTold(task) ? task.status().timestamp() : turn.now()));
+                            Reason.DEPENDENCY,
+                            text,
+                            isTold(task) ? task.status().timestamp() : turn.now()));
                 }
             });
         }
@@ -78,30 +80,30 @@ public final class Dependencies {
     }
 
     private static Optional<Awaited> awaited(Task.Origin origin, View view) {
-        Map<String, Dependency> wanted = view.services()
+        Map<String, Dependency> required = view.services()
                 .find(origin.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
-        boolean isPassed = wanted.isEmpty()
+        boolean isPassed = required.isEmpty()
                 || view.tasksFrom(origin.revision()).stream()
                         .anyMatch(task -> task.origin().jobIteration() == origin.jobIteration() && task.isAssigned());
         return isPassed
                 ? Optional.empty()
-                : wanted.entrySet().stream()
+                : required.entrySet().stream()
                         .flatMap(entry -> unmet(entry.getKey(), entry.getValue(), view).stream())
                         .findFirst();
     }
 
-    private static Optional<Awaited> unmet(String name, Dependency wanted, View view) {
+    private static Optional<Awaited> unmet(String name, Dependency required, View view) {
         Optional<Service> service = view.serviceNamed(name);
         if (service.isEmpty()) {
-            return wanted.isRequired() ? Optional.of(new Awaited(name, "to be created")) : Optional.empty();
+            return required.isRequired() ? Optional.of(new Awaited(name, "to be created")) : Optional.empty();
         }
         Attainment attainment = Attainment.of(service.get(), view);
         // A dependency that is not required is awaited only as long as it may still succeed.
-        return !wanted.isRequired() && attainment.failure().isPresent()
+        return !required.isRequired() && attainment.failure().isPresent()
                 ? Optional.empty()
-                : attainment.missing(wanted.condition()).map(missing -> new Awaited(name, missing));
+                : attainment.missing(required.condition()).map(missing -> new Awaited(name, missing));
     }
 
     /// Whether updates of other services restart this one's tasks.

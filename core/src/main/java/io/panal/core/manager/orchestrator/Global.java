@@ -46,7 +46,7 @@ final class Global {
                     .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.runsOn(revision.spec(), node))
                     .isPresent();
             if (isExcluded && plan.hasRoom()) {
-                slot.wanted().forEach(task -> plan.put(task.wanted(TaskState.SHUTDOWN)));
+                slot.desired().forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
             }
         }
     }
@@ -65,7 +65,7 @@ final class Global {
             case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;
             case SHUTDOWN, REMOVE, ORPHANED -> false;
         };
-        return !slot.wanted().isEmpty() || (endedByItself && !restarts.allows(slot.newest()));
+        return !slot.desired().isEmpty() || (endedByItself && !restarts.allows(slot.newest()));
     }
 
     static List<Node> eligible(Service service, Collection<Node> nodes, View view) {

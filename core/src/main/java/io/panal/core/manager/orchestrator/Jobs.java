@@ -104,7 +104,7 @@ final class Jobs {
     private static boolean continues(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
-                && slots.values().stream().noneMatch(slot -> slot.wanted().isEmpty() || !isPresent(slot, service));
+                && slots.values().stream().noneMatch(slot -> slot.desired().isEmpty() || !isPresent(slot, service));
     }
 
     private static boolean isPresent(Slot slot, Service service) {
@@ -117,7 +117,7 @@ final class Jobs {
         long total = total(iteration.job());
         long atOnce = iteration.job().maxConcurrent().orElse(total);
         long running = slots.values().stream()
-                .filter(slot -> slot.wanted().stream().anyMatch(Task::isLive))
+                .filter(slot -> slot.desired().stream().anyMatch(Task::isLive))
                 .count();
         for (int number = 0; number < total && running < atOnce && plan.hasRoom(); number++) {
             Slot.Key key = new Slot.Key(number, "", iteration.number());
@@ -160,18 +160,18 @@ final class Jobs {
         boolean isAllowed = overlap.filter(Overlap.ALLOW::equals).isPresent();
         NavigableMap<Long, List<Task>> ongoing = new TreeMap<>();
         ongoing.put(iteration(service), new ArrayList<>());
-        List<Task> former = new ArrayList<>();
+        List<Task> previous = new ArrayList<>();
         for (Task task : all) {
             long ofTask = task.origin().jobIteration();
             (ofTask == iteration(service) || isAllowed
                             ? ongoing.computeIfAbsent(ofTask, _ -> new ArrayList<>())
-                            : former)
+                            : previous)
                     .add(task);
         }
         if (overlap.isPresent()) {
-            giveUp(former, plan);
+            giveUp(previous, plan);
         } else {
-            Replicated.close(former, plan);
+            Replicated.close(previous, plan);
         }
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> slots = new TreeMap<>();
         ongoing.forEach((iteration, tasks) -> slots.put(iteration, Slot.of(tasks)));
@@ -179,11 +179,11 @@ final class Jobs {
     }
 
     /// Stops running tasks. Tasks that have ended stay as the history of a job with a schedule.
-    private static void giveUp(List<Task> former, Plan.Builder plan) {
-        for (Task task : former) {
+    private static void giveUp(List<Task> previous, Plan.Builder plan) {
+        for (Task task : previous) {
             if (task.isLive() && plan.hasRoom()) {
                 if (task.isAssigned()) {
-                    plan.put(task.wanted(TaskState.SHUTDOWN));
+                    plan.put(task.withDesiredState(TaskState.SHUTDOWN));
                 } else {
                     plan.delete(Kind.TASK, task.id());
                 }

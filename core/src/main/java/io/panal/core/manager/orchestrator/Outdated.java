@@ -44,7 +44,7 @@ public final class Outdated {
         this.service = service;
         this.current = view.revisions().require(service.revision());
         this.constraints = Constraint.of(current.spec());
-        this.networks = Attachments.wantedBy(service, view);
+        this.networks = Attachments.desiredBy(service, view);
         this.renewed = Dependencies.renewed(service, view);
     }
 

@@ -85,12 +85,12 @@ final class Reaper {
     }
 
     private static void forget(Slot slot, long kept, Optional<Instant> updating, Plan.Builder plan, View view) {
-        if (slot.tasks().size() == 1 && slot.wanted().size() == 1) {
+        if (slot.tasks().size() == 1 && slot.desired().size() == 1) {
             return;
         }
         List<Task> past = new ArrayList<>();
         for (Task task : slot.tasks()) {
-            boolean isOver = !task.isWanted() && (task.isEnded() || !task.isAssigned());
+            boolean isOver = !task.isDesired() && (task.isEnded() || !task.isAssigned());
             if (isOver && !tellsProgress(slot, task, updating)) {
                 past.add(task);
             }
@@ -98,10 +98,10 @@ final class Reaper {
         boolean isHomeless = slot.key().isNode()
                 && view.nodes().find(new Id<>(slot.key().node())).isEmpty();
         // A finished slot keeps its last task, which shows that the slot is done.
-        boolean isFinished = slot.wanted().isEmpty() && !isHomeless;
+        boolean isFinished = slot.desired().isEmpty() && !isHomeless;
         long room = isHomeless
                 ? 0
-                : Math.max(isFinished ? 1 : 0, kept - slot.wanted().size());
+                : Math.max(isFinished ? 1 : 0, kept - slot.desired().size());
         for (int i = 0; i < past.size() - room && plan.hasRoom(); i++) {
             plan.delete(Kind.TASK, past.get(i).id());
         }

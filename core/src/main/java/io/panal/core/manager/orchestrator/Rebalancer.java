@@ -75,8 +75,8 @@ public final class Rebalancer {
                 continue;
             }
             Map<Boolean, List<Task>> byPin = Slot.of(view.tasksOf(service.id())).values().stream()
-                    .filter(slot -> slot.wanted().size() == 1 && slot.isRunning())
-                    .map(slot -> slot.wanted().getFirst())
+                    .filter(slot -> slot.desired().size() == 1 && slot.isRunning())
+                    .map(slot -> slot.desired().getFirst())
                     .collect(Collectors.partitioningBy(task -> isPinned(task, view)));
             movable.put(service.id(), byPin.getOrDefault(false, List.of()));
             if (!byPin.getOrDefault(true, List.of()).isEmpty()) {
@@ -102,7 +102,7 @@ public final class Rebalancer {
         }
         return Dependencies.awaited(service, view)
                 .map(Dependencies.Awaited::sentence)
-                .map(why -> "new tasks would not start: " + why);
+                .map(reason -> "new tasks would not start: " + reason);
     }
 
     /// Begins the moves of [#propose].
@@ -161,7 +161,7 @@ public final class Rebalancer {
                             tried.size() < slots.size() ? "tasks or nodes have changed since the plan was made" : ""));
             return;
         }
-        slots.stream().filter(slot -> slot.wanted().size() > 1).forEach(this::attend);
+        slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::attend);
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
         long free = atOnce - updater.busy(tried, rules.delay().orElse(Duration.ZERO));
         for (int i = 0; i < left.size() && i < free && plan.hasRoom(); i++) {
@@ -175,7 +175,7 @@ public final class Rebalancer {
     private boolean canMove(Slot slot) {
         Rebalance.Move move = Objects.requireNonNull(moves.get(slot.key().number()));
         return slot.isRunning()
-                && slot.wanted().stream().allMatch(task -> task.id().equals(move.task()) && !isPinned(task, view))
+                && slot.desired().stream().allMatch(task -> task.id().equals(move.task()) && !isPinned(task, view))
                 && Scheduler.fitsOn(
                         view.nodes().find(move.to()).stream().toList(),
                         view.revisions().require(service.revision()),
@@ -184,7 +184,7 @@ public final class Rebalancer {
 
     /// In start-first order, stops the old task when the new one runs, or the new one if no node takes it.
     private void attend(Slot slot) {
-        Task fresh = slot.wanted().getLast();
+        Task fresh = slot.desired().getLast();
         boolean isRefused = fresh.status().state() == TaskState.PENDING
                 && !fresh.status().err().isEmpty();
         if ((isRefused || fresh.status().state() == TaskState.RUNNING) && plan.hasRoom()) {
@@ -193,21 +193,22 @@ public final class Rebalancer {
     }
 
     private void keepOne(Slot slot) {
-        Task fresh = slot.wanted().getLast();
-        Task spare = fresh.status().state() == TaskState.RUNNING ? slot.wanted().getFirst() : fresh;
-        plan.put(spare.wanted(TaskState.SHUTDOWN));
+        Task fresh = slot.desired().getLast();
+        Task spare =
+                fresh.status().state() == TaskState.RUNNING ? slot.desired().getFirst() : fresh;
+        plan.put(spare.withDesiredState(TaskState.SHUTDOWN));
     }
 
-    private void end(List<Slot> slots, String why) {
+    private void end(List<Slot> slots, String reason) {
         for (Slot slot : slots) {
-            if (slot.wanted().size() > 1
-                    && leaving.contains(slot.wanted().getFirst().id())
+            if (slot.desired().size() > 1
+                    && leaving.contains(slot.desired().getFirst().id())
                     && plan.hasRoom()) {
                 keepOne(slot);
             }
         }
         if (plan.hasRoom()) {
-            plan.put(service.rebalancing(rebalance.ended(why)));
+            plan.put(service.rebalancing(rebalance.ended(reason)));
         }
     }
 }

@@ -77,7 +77,7 @@ final class Replicated {
             if (task.isEnded() || !task.isAssigned()) {
                 plan.delete(Kind.TASK, task.id());
             } else if (task.desiredState() != TaskState.REMOVE) {
-                plan.put(task.wanted(TaskState.REMOVE));
+                plan.put(task.withDesiredState(TaskState.REMOVE));
             }
         }
     }

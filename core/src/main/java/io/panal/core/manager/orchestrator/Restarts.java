@@ -44,7 +44,7 @@ final class Restarts {
     /// allows it.
     void settle(Service service, Slot slot, Plan.Builder plan) {
         List<Task> over = new ArrayList<>();
-        for (Task task : slot.wanted()) {
+        for (Task task : slot.desired()) {
             if (!isDone(service, task) && (placement.isMisplaced(task) || isOver(task, plan))) {
                 over.add(task);
             }
@@ -52,9 +52,9 @@ final class Restarts {
         if (over.isEmpty() || !plan.hasRoom()) {
             return;
         }
-        over.forEach(task -> plan.put(task.wanted(TaskState.SHUTDOWN)));
+        over.forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
         List<Task> left =
-                slot.wanted().stream().filter(task -> !over.contains(task)).toList();
+                slot.desired().stream().filter(task -> !over.contains(task)).toList();
         Task last = over.getLast();
         if (left.isEmpty() || isBehind(service, last, left)) {
             replace(service, slot, last, plan);
@@ -167,14 +167,14 @@ final class Restarts {
     /// Whether the restart policy allows a replacement for a task that has ended.
     boolean allows(Task lost) {
         RestartPolicy policy = policyOf(lost);
-        boolean wanted = switch (policy.condition().orElse(Condition.ANY)) {
+        boolean desired = switch (policy.condition().orElse(Condition.ANY)) {
             case ANY -> true;
             case ON_FAILURE -> lost.status().state() != TaskState.COMPLETE;
             case NONE -> false;
         };
         long most = policy.maxAttempts().orElse(0L);
-        if (!wanted || most <= 0 || !hasFailed(lost)) {
-            return wanted;
+        if (!desired || most <= 0 || !hasFailed(lost)) {
+            return desired;
         }
         Duration window = policy.window().orElse(Duration.ZERO);
         Instant since = window.isZero() ? Instant.EPOCH : turn.now().minus(window);
@@ -201,7 +201,7 @@ final class Restarts {
             } else if (grace.isPresent() && timeout.isAfter(turn.now())) {
                 plan.askAt(timeout);
             } else if (plan.hasRoom()) {
-                plan.put(task.wanted(Jobs.goal(service)));
+                plan.put(task.withDesiredState(Jobs.goal(service)));
             }
         }
     }
@@ -211,7 +211,7 @@ final class Restarts {
     private Optional<Duration> graceOfOthers(Slot slot, Task successor) {
         return slot.tasks().stream()
                 .filter(task -> !task.id().equals(successor.id())
-                        && !task.isWanted()
+                        && !task.isDesired()
                         && !task.isEnded()
                         && task.isAssigned()
                         && !placement.isLost(task))

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 /// slots, global services have a slot for each node, and jobs have new slots in each iteration.
 ///
 /// @param tasks oldest first; never empty; without tasks that will be removed
-/// @param wanted the tasks that should run: usually one, two during a start-first update, none if the slot is
+/// @param desired the tasks that should run: usually one, two during a start-first update, none if the slot is
 ///     finished
-record Slot(Key key, List<Task> tasks, List<Task> wanted) {
+record Slot(Key key, List<Task> tasks, List<Task> desired) {
     private static final Comparator<Task> BY_AGE = Comparator.<Task, java.time.Instant>comparing(
                     task -> task.meta().createdAt())
             .thenComparing(Task::id);
@@ -64,10 +64,10 @@ record Slot(Key key, List<Task> tasks, List<Task> wanted) {
 
     private static Slot of(Key key, List<Task> tasks) {
         if (tasks.size() == 1) {
-            return new Slot(key, tasks, tasks.getFirst().isWanted() ? tasks : List.of());
+            return new Slot(key, tasks, tasks.getFirst().isDesired() ? tasks : List.of());
         }
         tasks.sort(BY_AGE);
-        return new Slot(key, tasks, tasks.stream().filter(Task::isWanted).toList());
+        return new Slot(key, tasks, tasks.stream().filter(Task::isDesired).toList());
     }
 
     /// Groups tasks into slots. Leaves out tasks that will be removed.
@@ -90,11 +90,11 @@ record Slot(Key key, List<Task> tasks, List<Task> wanted) {
     }
 
     boolean isRunning() {
-        return tasks.stream().anyMatch(task -> task.isWanted() && task.status().state() == TaskState.RUNNING);
+        return tasks.stream().anyMatch(task -> task.isDesired() && task.status().state() == TaskState.RUNNING);
     }
 
     /// The node of the slot's wanted task.
     Optional<Id<Node>> place() {
-        return wanted.stream().findFirst().flatMap(Task::nodeId);
+        return desired.stream().findFirst().flatMap(Task::nodeId);
     }
 }

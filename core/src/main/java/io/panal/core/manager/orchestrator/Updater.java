@@ -48,7 +48,7 @@ final class Updater {
     record Progress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
         /// Whether the slot's task waits for a node.
         boolean isOpen() {
-            return !slot.wanted().isEmpty() && slot.wanted().stream().noneMatch(Task::isAssigned);
+            return !slot.desired().isEmpty() && slot.desired().stream().noneMatch(Task::isAssigned);
         }
     }
 
@@ -100,7 +100,7 @@ final class Updater {
 
     private Plan reconciled(Collection<Slot> slots) {
         for (Slot slot : slots) {
-            if (slot.wanted().size() > 1) {
+            if (slot.desired().size() > 1) {
                 handOver(slot);
                 makeRoom(slot);
             }
@@ -140,51 +140,53 @@ final class Updater {
 
     /// In start-first order, stops the old task when the new one is running.
     private void handOver(Slot slot) {
-        List<Task> wanted = slot.wanted();
+        List<Task> desired = slot.desired();
         boolean isServed =
-                wanted.stream().anyMatch(task -> task.status().state() == TaskState.RUNNING && !outdated.is(task));
+                desired.stream().anyMatch(task -> task.status().state() == TaskState.RUNNING && !outdated.is(task));
         if (!isServed || !plan.hasRoom()) {
             return;
         }
-        wanted.stream().filter(outdated::is).forEach(task -> plan.put(task.wanted(TaskState.SHUTDOWN)));
+        desired.stream().filter(outdated::is).forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
     }
 
     /// Stops the old task even in start-first order if the new one fits only on the same node and both need the
     /// same port there.
     private void makeRoom(Slot slot) {
         // The service was scaled down during a start-first update.
-        if (slot.wanted().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
-            slot.wanted().stream().filter(outdated::is).forEach(old -> plan.put(old.wanted(TaskState.SHUTDOWN)));
+        if (slot.desired().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
+            slot.desired().stream()
+                    .filter(outdated::is)
+                    .forEach(old -> plan.put(old.withDesiredState(TaskState.SHUTDOWN)));
         }
-        Optional<Task> refused = slot.wanted().stream()
+        Optional<Task> refused = slot.desired().stream()
                 .filter(task -> !outdated.is(task)
                         && task.status().state() == TaskState.PENDING
                         && !task.status().err().isEmpty()
                         && !Dependencies.isTold(task))
                 .findFirst();
         if (refused.isPresent() && plan.hasRoom()) {
-            slot.wanted().stream()
+            slot.desired().stream()
                     .filter(outdated::is)
                     .filter(old -> Succession.needsPlaceOf(old, refused.get(), view))
-                    .forEach(old -> plan.put(old.wanted(TaskState.SHUTDOWN)));
+                    .forEach(old -> plan.put(old.withDesiredState(TaskState.SHUTDOWN)));
         }
     }
 
     /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first.
     private boolean writesVolume(Task task) {
-        return VolumeClaims.wanted(task, view).stream()
+        return VolumeClaims.desired(task, view).stream()
                 .anyMatch(
                         use -> use.isExclusive() && view.volumeNamed(use.name()).isPresent());
     }
 
     /// Whether the slot's task is outdated, or was when the slot finished.
     private boolean isDirty(Slot slot) {
-        List<Task> wanted = slot.wanted();
-        if (wanted.size() < 2) {
-            return outdated.is(wanted.isEmpty() ? slot.newest() : wanted.getFirst());
+        List<Task> desired = slot.desired();
+        if (desired.size() < 2) {
+            return outdated.is(desired.isEmpty() ? slot.newest() : desired.getFirst());
         }
-        return wanted.stream().anyMatch(outdated::is)
-                && wanted.stream()
+        return desired.stream().anyMatch(outdated::is)
+                && desired.stream()
                         .noneMatch(task -> !outdated.is(task) && task.status().state() == TaskState.RUNNING);
     }
 
@@ -235,7 +237,7 @@ final class Updater {
 
     private void file(Progress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
-        if (progress.slot().wanted().size() > 1) {
+        if (progress.slot().desired().size() > 1) {
             others.watch(key);
         } else if (progress.attempt().isPresent()) {
             Task attempt = progress.attempt().get();
@@ -343,14 +345,14 @@ final class Updater {
     }
 
     private static boolean isWaiting(Task attempt) {
-        return attempt.isWanted() && !attempt.isAssigned();
+        return attempt.isDesired() && !attempt.isAssigned();
     }
 
     /// Whether a slot counts against the parallelism: its new task is not running yet, or the delay after its
     /// start is not over.
     private boolean isBusy(Task attempt, Duration delay) {
         if (!attempt.isEnded() && attempt.status().state() != TaskState.RUNNING) {
-            return attempt.isWanted();
+            return attempt.isDesired();
         }
         Instant free = settledAt(attempt).plus(delay);
         if (free.isAfter(turn.now())) {
@@ -365,11 +367,11 @@ final class Updater {
     }
 
     void replace(Slot slot, Order order) {
-        List<Task> wanted = slot.wanted();
-        boolean isFilled = wanted.stream().anyMatch(task -> !outdated.is(task));
+        List<Task> desiredTasks = slot.desired();
+        boolean isFilled = desiredTasks.stream().anyMatch(task -> !outdated.is(task));
         boolean startFirst = order == Order.START_FIRST
-                && wanted.stream().anyMatch(Task::isAssigned)
-                && wanted.stream().noneMatch(this::writesVolume);
+                && desiredTasks.stream().anyMatch(Task::isAssigned)
+                && desiredTasks.stream().noneMatch(this::writesVolume);
         if (!isFilled) {
             TaskState desired = startFirst ? TaskState.RUNNING : TaskState.READY;
             plan.put(Tasks.inSlot(turn, service, slot.key(), desired).startingAfter(turn.now()));
@@ -379,13 +381,13 @@ final class Updater {
             }
         }
         // New tasks of an earlier update that never ran are stopped in both orders.
-        Optional<Task> serving = wanted.stream()
+        Optional<Task> serving = desiredTasks.stream()
                 .filter(outdated::is)
                 .max(Comparator.comparing(task -> task.status().state() == TaskState.RUNNING));
-        wanted.stream()
+        desiredTasks.stream()
                 .filter(outdated::is)
                 .filter(task -> !startFirst || serving.filter(task::equals).isEmpty())
-                .forEach(task -> plan.put(task.wanted(TaskState.SHUTDOWN)));
+                .forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
     }
 
     private void finish(UpdateStatus status, List<Progress> tried, Duration monitor) {
@@ -415,16 +417,16 @@ final class Updater {
     }
 
     private boolean isAwaited(Progress progress) {
-        return progress.slot().wanted().stream().anyMatch(task -> !outdated.is(task));
+        return progress.slot().desired().stream().anyMatch(task -> !outdated.is(task));
     }
 
     /// An administrator may have withdrawn what the former tasks had of their hosts.
-    private boolean isAllowed(ServiceSpec former) {
+    private boolean isAllowed(ServiceSpec previous) {
         NavigableSet<String> allowed = view.cluster()
                 .map(Cluster::spec)
                 .map(Cluster.ClusterSpec::allowed)
                 .orElse(new TreeSet<>());
-        return former.extensions()
+        return previous.extensions()
                 .ofTask()
                 .flatMap(wishes -> wishes.refusal(allowed))
                 .isEmpty();
@@ -435,11 +437,11 @@ final class Updater {
         if (action == ServiceSpec.FailureAction.ROLLBACK
                 && !back
                 && service.previousSpec().filter(this::isAllowed).isPresent()) {
-            ServiceSpec former = service.previousSpec().orElseThrow();
-            Revisions.Choice choice = Revisions.forSpec(service.id(), former, Revisions.Access.UNCHANGED, turn);
+            ServiceSpec previous = service.previousSpec().orElseThrow();
+            Revisions.Choice choice = Revisions.forSpec(service.id(), previous, Revisions.Access.UNCHANGED, turn);
             choice.fresh().ifPresent(plan::put);
             plan.put(service.rolledBack(
-                    former,
+                    previous,
                     choice.id(),
                     new UpdateStatus(
                             UpdateState.ROLLBACK_STARTED,

@@ -22,14 +22,14 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
     }
 
     /// The steps in between count as asleep, because nothing is measured then.
-    LoadHistory with(Point point, String why, Instant now) {
+    LoadHistory with(Point point, String reason, Instant now) {
         long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
         List<Point> all = new ArrayList<>(points);
         all.addAll(Collections.nCopies(points.isEmpty() ? 1 : (int) Math.min(STEPS, next - step), Point.ASLEEP));
         Point last = all.removeLast();
         all.add(new Point(Math.max(last.load(), point.load()), Math.max(last.count(), point.count())));
         return new LoadHistory(
-                next, List.copyOf(all.subList(Math.max(0, all.size() - STEPS), all.size())), point.load(), why);
+                next, List.copyOf(all.subList(Math.max(0, all.size() - STEPS), all.size())), point.load(), reason);
     }
 
     /// The history of a service that has slept since the last point.

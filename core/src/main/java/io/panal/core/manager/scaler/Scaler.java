@@ -178,7 +178,7 @@ public final class Scaler {
 
     private static Stream<Node> hosts(Service service, View view) {
         return view.tasksOf(service.id()).stream()
-                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
                 .flatMap(task -> task.nodeId().flatMap(view.nodes()::find).stream());
     }
 

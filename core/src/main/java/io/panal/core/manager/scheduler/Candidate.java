@@ -79,18 +79,18 @@ final class Candidate {
     }
 
     /// A task without reservations fits even on a node whose resources are all reserved.
-    private boolean hasRoom(Reservation wanted) {
+    private boolean hasRoom(Reservation requested) {
         TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
-        if (wanted.nanoCpus() > Math.max(0, capacity.nanoCpus() - load.nanoCpus())
-                || wanted.memoryBytes() > Math.max(0, capacity.memoryBytes() - load.memoryBytes())) {
+        if (requested.nanoCpus() > Math.max(0, capacity.nanoCpus() - load.nanoCpus())
+                || requested.memoryBytes() > Math.max(0, capacity.memoryBytes() - load.memoryBytes())) {
             return false;
         }
-        if (wanted.generic().isEmpty()) {
+        if (requested.generic().isEmpty()) {
             return true;
         }
         Map<String, Long> things = Reservation.counted(capacity.genericResources());
-        return wanted.generic().entrySet().stream()
+        return requested.generic().entrySet().stream()
                 .allMatch(each -> each.getValue()
                         <= things.getOrDefault(each.getKey(), 0L)
                                 - load.generic().getOrDefault(each.getKey(), 0L));

@@ -24,11 +24,11 @@ public final class Destinations {
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {
             Need need = Need.of(view.revisions().require(service.revision()));
-            Optional<String> why = NodeSuitability.clause(
+            Optional<String> reason = NodeSuitability.clause(
                     need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
-            if (why.isPresent()) {
+            if (reason.isPresent()) {
                 return Optional.of("service %s cannot run on %s, which %s: choose another node, or change the service"
-                        .formatted(service.spec().name(), node.hostname(), why.get()));
+                        .formatted(service.spec().name(), node.hostname(), reason.get()));
             }
             load = load.moved(need.reserved(), 1, 1);
         }

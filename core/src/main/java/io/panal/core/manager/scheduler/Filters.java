@@ -21,7 +21,7 @@ public final class Filters {
                 spec.placement().map(TaskSpec.Placement::platforms).orElse(List.of());
         return platforms.isEmpty()
                 || node.description()
-                        .filter(said -> platforms.stream().anyMatch(wanted -> fits(wanted, said.platform())))
+                        .filter(said -> platforms.stream().anyMatch(requested -> fits(requested, said.platform())))
                         .isPresent();
     }
 
@@ -34,17 +34,17 @@ public final class Filters {
                         .isEmpty()) {
             return true;
         }
-        return wanted(spec).allMatch(wanted -> {
+        return required(spec).allMatch(requested -> {
             List<String> installed = node.description().map(Node.Description::engine).stream()
                     .flatMap(engine -> engine.plugins().stream())
-                    .filter(plugin -> plugin.type().equals(wanted.type()))
+                    .filter(plugin -> plugin.type().equals(requested.type()))
                     .map(Node.Plugin::name)
                     .toList();
-            return installed.isEmpty() || installed.contains(wanted.name());
+            return installed.isEmpty() || installed.contains(requested.name());
         });
     }
 
-    private static Stream<Node.Plugin> wanted(TaskSpec spec) {
+    private static Stream<Node.Plugin> required(TaskSpec spec) {
         Stream<Node.Plugin> volumes = spec.containerSpec().stream()
                 .flatMap(container -> container.mounts().stream())
                 .flatMap(mount -> mount.volumeOptions().stream())
@@ -57,12 +57,12 @@ public final class Filters {
         return Stream.concat(volumes, logs).filter(plugin -> !plugin.name().isEmpty());
     }
 
-    private static boolean fits(TaskSpec.Platform wanted, TaskSpec.Platform actual) {
-        return fits(wanted.os(), actual.os())
-                && fits(Architectures.inGo(wanted.architecture()), Architectures.inGo(actual.architecture()));
+    private static boolean fits(TaskSpec.Platform requested, TaskSpec.Platform actual) {
+        return fits(requested.os(), actual.os())
+                && fits(Architectures.inGo(requested.architecture()), Architectures.inGo(actual.architecture()));
     }
 
-    private static boolean fits(String wanted, String actual) {
-        return wanted.isEmpty() || wanted.equalsIgnoreCase(actual);
+    private static boolean fits(String requested, String actual) {
+        return requested.isEmpty() || requested.equalsIgnoreCase(actual);
     }
 }

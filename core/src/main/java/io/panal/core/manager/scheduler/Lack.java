@@ -11,19 +11,19 @@ import java.util.Optional;
 ///
 /// @param kind [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
 /// @param all the node's total amount
-record Lack(String kind, long wanted, long free, long all) {
+record Lack(String kind, long requested, long free, long all) {
     static final String CPU = "cpu";
     static final String MEMORY = "memory";
 
     /// The first resource that does not suffice; empty if all suffice.
-    static Optional<Lack> of(Reservation wanted, Node node, Load load) {
+    static Optional<Lack> of(Reservation requested, Node node, Load load) {
         TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
-        return lack(CPU, wanted.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
-                .or(() -> lack(MEMORY, wanted.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
+        return lack(CPU, requested.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
+                .or(() -> lack(MEMORY, requested.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
                 .or(() -> {
                     Map<String, Long> things = Reservation.counted(capacity.genericResources());
-                    return wanted.generic().entrySet().stream()
+                    return requested.generic().entrySet().stream()
                             .flatMap(each -> lack(
                                     each.getKey(),
                                     each.getValue(),
@@ -34,9 +34,9 @@ record Lack(String kind, long wanted, long free, long all) {
                 });
     }
 
-    private static Optional<Lack> lack(String kind, long wanted, long used, long all) {
-        return wanted > Math.max(0, all - used)
-                ? Optional.of(new Lack(kind, wanted, all - used, all))
+    private static Optional<Lack> lack(String kind, long requested, long used, long all) {
+        return requested > Math.max(0, all - used)
+                ? Optional.of(new Lack(kind, requested, all - used, all))
                 : Optional.empty();
     }
 }

@@ -91,11 +91,11 @@ public final class NodeSuitability {
         long free = Math.max(0, lack.free());
         return switch (lack.kind()) {
             case Lack.CPU ->
-                "needs %s CPU, has %s of %s free".formatted(cpus(lack.wanted()), cpus(free), cpus(lack.all()));
+                "needs %s CPU, has %s of %s free".formatted(cpus(lack.requested()), cpus(free), cpus(lack.all()));
             case Lack.MEMORY ->
                 "needs %s of memory, has %s of %s free"
-                        .formatted(memory(lack.wanted()), memory(free), memory(lack.all()));
-            case String kind -> "needs %d %s, has %d of %d free".formatted(lack.wanted(), kind, free, lack.all());
+                        .formatted(memory(lack.requested()), memory(free), memory(lack.all()));
+            case String kind -> "needs %d %s, has %d of %d free".formatted(lack.requested(), kind, free, lack.all());
         };
     }
 
@@ -126,10 +126,11 @@ public final class NodeSuitability {
 
     private String platform(Node node) {
         String platform = node.description().map(said -> told(said.platform())).orElse("of an unknown platform");
-        String wanted = need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
-                .map(NodeSuitability::told)
-                .collect(Collectors.joining(", "));
-        return "is %s, and the image is for %s".formatted(platform, wanted);
+        String requested =
+                need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
+                        .map(NodeSuitability::told)
+                        .collect(Collectors.joining(", "));
+        return "is %s, and the image is for %s".formatted(platform, requested);
     }
 
     private static String told(TaskSpec.Platform platform) {

@@ -31,7 +31,7 @@ final class PinnedTasks {
     /// The names of the volumes that decide a task's node; empty if it may run anywhere.
     List<String> names(Task task, View view) {
         List<String> names = new ArrayList<>();
-        for (VolumeUse use : VolumeClaims.wanted(task, view)) {
+        for (VolumeUse use : VolumeClaims.desired(task, view)) {
             if (!names.contains(use.name())
                     && (!unclaimed.isShared(use.name(), view)
                             || view.volumeNamed(use.name()).isPresent())) {
@@ -88,18 +88,18 @@ final class PinnedTasks {
         node.filter(owner -> bound.isEmpty() || !owner.isDown()).ifPresent(owner -> pin(names, owner));
         List<Volume> volumes =
                 volumes(names).stream().filter(PinnedTasks::isBound).toList();
-        Optional<String> why = obstacle(volumes, need, turn.view());
-        if (why.isEmpty()) {
+        Optional<String> reason = obstacle(volumes, need, turn.view());
+        if (reason.isEmpty()) {
             turn.put(task.assignedTo(volumes.getFirst().owner().orElseThrow(), turn.now()));
         } else {
-            refuse(task, why.get());
+            refuse(task, reason.get());
         }
         return true;
     }
 
-    private void refuse(Task task, String why) {
-        if (!task.status().err().equals(why)) {
-            turn.put(task.waitingBecause(Reason.VOLUME_UNAVAILABLE, why, turn.now()));
+    private void refuse(Task task, String reason) {
+        if (!task.status().err().equals(reason)) {
+            turn.put(task.waitingBecause(Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
         }
     }
 
@@ -129,7 +129,7 @@ final class PinnedTasks {
                 return Optional.of(VolumeWaits.underWay(volume, view));
             }
             if (lost.isPresent()) {
-                return lost.map(why -> why + elsewhere(volume, view));
+                return lost.map(reason -> reason + elsewhere(volume, view));
             }
         }
         Volume first = volumes.getFirst();
@@ -139,7 +139,7 @@ final class PinnedTasks {
                 .findFirst()
                 .map(other -> VolumeWaits.apart(first, other))
                 .or(() -> NodeSuitability.clause(need, owner, Candidate.of(owner, need, view), view)
-                        .map(why -> VolumeWaits.unsuitable(first, why, view)));
+                        .map(reason -> VolumeWaits.unsuitable(first, reason, view)));
     }
 
     /// A host that has left the swarm and joined it again is a new node, with the volumes of the old one.

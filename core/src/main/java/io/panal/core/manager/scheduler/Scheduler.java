@@ -51,7 +51,7 @@ public final class Scheduler {
     }
 
     /// Whether a task that has found no node would find one now, or be refused for other reasons.
-    public static boolean answersOtherwise(Task refused, View view) {
+    public static boolean respondsOtherwise(Task refused, View view) {
         NavigableMap<Refusal, Integer> counts =
                 refusals(Need.of(view.revisionOf(refused)), view.nodes().all(), view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
@@ -209,19 +209,19 @@ public final class Scheduler {
 
     private void spread(List<Task> tasks, Need need, BiConsumer<Task, Id<Node>> placed) {
         Spread spread = new Spread(need, turn.view(), failures(need.revision().id()));
-        Optional<String> why = Optional.empty();
+        Optional<String> reason = Optional.empty();
         for (Task task : tasks) {
             if (!turn.takes(task)) {
                 continue;
             }
-            Optional<Candidate> taken = why.isEmpty() ? spread.take() : Optional.empty();
+            Optional<Candidate> taken = reason.isEmpty() ? spread.take() : Optional.empty();
             if (taken.isPresent()) {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
                 placed.accept(task, taken.get().id());
             } else {
-                why = why.or(() -> Optional.of(
+                reason = reason.or(() -> Optional.of(
                         Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view()))));
-                refuse(task, why.get());
+                refuse(task, reason.get());
             }
         }
     }
@@ -235,9 +235,9 @@ public final class Scheduler {
         return counts;
     }
 
-    private void refuse(Task task, String why) {
-        if (!task.status().err().equals(why)) {
-            turn.put(task.waitingBecause(Reason.NO_SUITABLE_NODE, why, turn.now()));
+    private void refuse(Task task, String reason) {
+        if (!task.status().err().equals(reason)) {
+            turn.put(task.waitingBecause(Reason.NO_SUITABLE_NODE, reason, turn.now()));
         }
     }
 }

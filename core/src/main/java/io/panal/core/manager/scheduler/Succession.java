@@ -26,9 +26,9 @@ public final class Succession {
         Load load = view.loads().of(node.get().id());
         int replicas = view.loads().share(need.service(), node.get().id());
         boolean isThere = predecessor.isAssigned() && !predecessor.isEnded();
-        int wanted = isThere && predecessor.isWanted() ? 1 : 0;
-        Load without = isThere ? load.moved(held, -1, -wanted) : load;
-        return new Candidate(node.get(), without, 0, replicas - wanted)
+        int desired = isThere && predecessor.isDesired() ? 1 : 0;
+        Load without = isThere ? load.moved(held, -1, -desired) : load;
+        return new Candidate(node.get(), without, 0, replicas - desired)
                 .refusal(need)
                 .isEmpty();
     }

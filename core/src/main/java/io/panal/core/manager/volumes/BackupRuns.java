@@ -58,14 +58,14 @@ public final class BackupRuns {
         View view = turn.view();
         Optional<Secret> secret = repository(asked.repository(), volume, view);
         List<Volume> all = companions(volume, asked, view);
-        Optional<String> why = secret.isEmpty()
+        Optional<String> reason = secret.isEmpty()
                 ? Optional.of(lacking(asked.repository(), volume, "--to"))
                 : all.stream()
                         .flatMap(each -> obstacle(each, view).stream())
                         .findFirst()
                         .or(() -> asked.check().flatMap(_ -> uncheckable(volume, view)));
-        if (why.isPresent()) {
-            return why;
+        if (reason.isPresent()) {
+            return reason;
         }
         for (Volume each : all) {
             Optional<Volume.Check> check = asked.check()

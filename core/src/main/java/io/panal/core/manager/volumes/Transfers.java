@@ -39,7 +39,7 @@ public final class Transfers {
                 .or(() -> unfinished(volume))
                 .or(() -> VolumeClaims.mounting(volume, view).stream()
                         .filter(task ->
-                                task.isWanted() && !VolumeClaims.of(task, view).contains(volume))
+                                task.isDesired() && !VolumeClaims.of(task, view).contains(volume))
                         .findFirst()
                         .map(task ->
                                 "service %s mounts volume %s on %s, and would not follow it: it is global, has several replicas, or has switched pinning off; stop that service first"
@@ -231,14 +231,14 @@ public final class Transfers {
         Node target = view.nodes().require(transfer.target());
         for (Volume volume : volumes) {
             VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
-            Optional<String> why = away(group, target.id(), view).stream()
+            Optional<String> reason = away(group, target.id(), view).stream()
                     .filter(other -> !volumes.contains(other))
                     .findFirst()
                     .map(other -> "volume %s must now move together with %s: try again"
                             .formatted(other.name(), volume.name()))
                     .or(() -> Destinations.refusal(group, target, view));
-            if (why.isPresent()) {
-                return why;
+            if (reason.isPresent()) {
+                return reason;
             }
         }
         return Optional.empty();

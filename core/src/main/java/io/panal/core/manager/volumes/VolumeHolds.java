@@ -46,13 +46,13 @@ public final class VolumeHolds {
             Optional<String> rival = VolumeWriters.awaited(task, view);
             if (rival.isPresent()) {
                 held.add(task.id());
-                rival.filter(why -> !task.status().err().equals(why) && turn.takes(task))
-                        .ifPresent(why -> turn.put(task.waitingBecause(Reason.VOLUME_IN_USE, why, turn.now())));
+                rival.filter(reason -> !task.status().err().equals(reason) && turn.takes(task))
+                        .ifPresent(reason -> turn.put(task.waitingBecause(Reason.VOLUME_IN_USE, reason, turn.now())));
             } else if (ends.computeIfAbsent(
                                     task.serviceId(),
                                     id -> endOfFile(view.services().require(id), view, turn.now()))
                             .isAfter(turn.now())
-                    && VolumeClaims.wanted(task, view).stream()
+                    && VolumeClaims.desired(task, view).stream()
                             .anyMatch(use -> view.volumeNamed(use.name()).isEmpty())) {
                 held.add(task.id());
             }

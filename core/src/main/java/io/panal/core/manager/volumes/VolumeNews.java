@@ -73,8 +73,9 @@ public final class VolumeNews {
                                 transfer.id().equals(copied.transfer()) && transfer.phase() == copied.phase())
                         .map(transfer -> volume.withTransfer(transfer.withProgress(copied.progress())))
                         .orElse(volume);
-            case VolumeReports.Failed(String work, String why)
-            when received.filter(transfer -> transfer.id().equals(work)).isPresent() -> volume.transferEnded(why, now);
+            case VolumeReports.Failed(String work, String reason)
+            when received.filter(transfer -> transfer.id().equals(work)).isPresent() ->
+                volume.transferEnded(reason, now);
             case VolumeReports.News other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
         };
     }
@@ -89,15 +90,16 @@ public final class VolumeNews {
                         : volume.caughtUp(epoch)
                                 .withCondition(new Volume.Condition(
                                         Volume.State.PRESENT, bytes < 0 ? known.sizeBytes() : bytes, notice));
-            case VolumeReports.Waiting(String why) ->
-                volume.withCondition(new Volume.Condition(known.state(), known.sizeBytes(), why));
+            case VolumeReports.Waiting(String reason) ->
+                volume.withCondition(new Volume.Condition(known.state(), known.sizeBytes(), reason));
             case VolumeReports.Missing _ ->
                 isRemoving
                         ? volume
                         : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
             case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
             case VolumeReports.Saved saved -> ended(volume, outcome(volume, saved, now));
-            case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
+            case VolumeReports.Failed(String run, String reason) ->
+                ended(volume, new Volume.Outcome(run, now, reason, ""));
             case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
         };
     }

@@ -74,10 +74,10 @@ public final class VolumeSteps {
             case Change.Put(Task _) -> {}
             case Change.Put(Stored<?> object) -> {
                 note(object, object instanceof Service ? turn.view() : before);
-                before.find(Kind.of(object).name(), object.id().value()).ifPresent(former -> note(former, before));
+                before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> note(previous, before));
             }
             case Change.Delete(String kind, String id) ->
-                before.find(kind, id).ifPresent(former -> note(former, before));
+                before.find(kind, id).ifPresent(previous -> note(previous, before));
         }
     }
 
@@ -132,8 +132,8 @@ public final class VolumeSteps {
             return;
         }
         Volume next = found.get();
-        for (Volume.Former former : next.home().former()) {
-            next = view.nodes().find(former.node()).isEmpty() ? next.releasedBy(former.node()) : next;
+        for (Volume.PreviousOwner previous : next.home().former()) {
+            next = view.nodes().find(previous.node()).isEmpty() ? next.releasedBy(previous.node()) : next;
         }
         boolean isUsed = !view.mounts().usersOf(name).isEmpty();
         if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {

@@ -59,9 +59,9 @@ class ConstraintTest {
                 "no de==x         | key 'no de' is invalid",
                 "node.id==        | value '' is invalid",
             })
-    void whatIsNoConstraintIsRefusedInDockersWords(String expression, String why) {
+    void whatIsNoConstraintIsRefusedInDockersWords(String expression, String reason) {
         assertThatThrownBy(() -> Constraint.parse(expression))
                 .isInstanceOf(Constraint.Malformed.class)
-                .hasMessage(why);
+                .hasMessage(reason);
     }
 }

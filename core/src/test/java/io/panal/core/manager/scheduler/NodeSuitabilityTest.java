@@ -98,8 +98,8 @@ class NodeSuitabilityTest {
             "Placement": {"Constraints": ["node.labels.disk==ssd"]}        | does not meet node.labels.disk==ssd
             "Placement": {"Platforms": [{"OS": "linux", "Architecture": "arm64"}]} | is linux/x86_64, and the image is for linux/arm64
             """)
-    void theFirstThingThatDoesNotFitIsToldInNumbers(String wanted, String reason) {
-        assertThat(reason(node(), ", " + wanted)).contains(reason);
+    void theFirstThingThatDoesNotFitIsToldInNumbers(String expected, String reason) {
+        assertThat(reason(node(), ", " + expected)).contains(reason);
     }
 
     @Test

@@ -103,7 +103,7 @@ class SchedulerTest {
                 .collect(Collectors.joining(" "));
     }
 
-    private static Optional<String> why(View view, String service) {
+    private static Optional<String> reason(View view, String service) {
         return view.tasksOf(new Id<>(service)).stream()
                 .map(task -> task.status().err())
                 .filter(err -> !err.isEmpty())
@@ -149,7 +149,7 @@ class SchedulerTest {
         View view = scheduled();
 
         assertThat(spread(view, "web")).isEqualTo("a=2 b=2");
-        assertThat(why(view, "web")).contains("no suitable node (insufficient resources on 2 nodes)");
+        assertThat(reason(view, "web")).contains("no suitable node (insufficient resources on 2 nodes)");
     }
 
     @Test
@@ -160,7 +160,7 @@ class SchedulerTest {
         service("web", ", \"Placement\": {\"Constraints\": [\"node.labels.rack==2\"]}");
         waiting("web", 1);
 
-        assertThat(why(scheduled(), "web"))
+        assertThat(reason(scheduled(), "web"))
                 .contains("no suitable node (scheduling constraints not satisfied on 2 nodes;"
                         + " 1 node not available for new tasks)");
     }
@@ -175,7 +175,7 @@ class SchedulerTest {
         View view = scheduled();
 
         assertThat(spread(view, "web")).isEqualTo("a=1 b=1");
-        assertThat(why(view, "web")).contains("no suitable node (host-mode port already in use on 2 nodes)");
+        assertThat(reason(view, "web")).contains("no suitable node (host-mode port already in use on 2 nodes)");
     }
 
     private static PortConfig hostPort(String name) {
@@ -227,7 +227,7 @@ class SchedulerTest {
         View view = scheduled();
 
         assertThat(spread(view, "web")).isEqualTo("a=2 b=2");
-        assertThat(why(view, "web")).contains("no suitable node (max replicas per node limit exceed)");
+        assertThat(reason(view, "web")).contains("no suitable node (max replicas per node limit exceed)");
     }
 
     @Test
@@ -236,7 +236,7 @@ class SchedulerTest {
         service("web", ", \"Placement\": {\"Platforms\": [{\"Architecture\": \"arm64\", \"OS\": \"linux\"}]}");
         waiting("web", 1);
 
-        assertThat(why(scheduled(), "web")).contains("no suitable node (unsupported platform on 1 node)");
+        assertThat(reason(scheduled(), "web")).contains("no suitable node (unsupported platform on 1 node)");
     }
 
     @Test
@@ -262,7 +262,7 @@ class SchedulerTest {
         View view = scheduled();
 
         assertThat(spread(view, "local")).isEqualTo("a=1");
-        assertThat(why(view, "nfs")).contains("no suitable node (missing plugin on 1 node)");
+        assertThat(reason(view, "nfs")).contains("no suitable node (missing plugin on 1 node)");
     }
 
     @Test
@@ -274,7 +274,7 @@ class SchedulerTest {
         for (int slot = 10; slot < 13; slot++) {
             state.add(new Change.Put(task("web", slot)
                     .assignedTo(new Id<>("a"), NOW)
-                    .wanted(TaskState.SHUTDOWN)
+                    .withDesiredState(TaskState.SHUTDOWN)
                     .seen(TaskStatus.of(NOW, TaskState.FAILED, "started"))));
         }
         state.add(new Change.Put(task("web", 1)));
@@ -293,7 +293,7 @@ class SchedulerTest {
         running("web", 9, "b");
         state.add(new Change.Put(task("web", 10)
                 .assignedTo(new Id<>("a"), NOW)
-                .wanted(TaskState.SHUTDOWN)
+                .withDesiredState(TaskState.SHUTDOWN)
                 .seen(TaskStatus.of(NOW, TaskState.REJECTED, "preparing"))));
         state.add(new Change.Put(task("web", 1)));
 
@@ -305,6 +305,6 @@ class SchedulerTest {
         service("web", "");
         waiting("web", 1);
 
-        assertThat(why(scheduled(), "web")).contains("no suitable node");
+        assertThat(reason(scheduled(), "web")).contains("no suitable node");
     }
 }

@@ -78,7 +78,7 @@ class VolumeNewsTest {
         Volume found = told.apply(MOVING.restored(), 3L);
         assertThat(found.owner()).contains(other.id());
         assertThat(found.home().epoch()).isEqualTo(3);
-        assertThat(found.home().former()).containsExactly(new Volume.Former(new Id<>("owner"), false));
+        assertThat(found.home().former()).containsExactly(new Volume.PreviousOwner(new Id<>("owner"), false));
         assertThat(found.transfer()).isEmpty();
     }
 }

@@ -122,8 +122,8 @@ public final class BuildCalls {
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.remote().isEmpty()) {
-            var wanted = new RemoteContexts.Wanted(source.remote(), file, true);
-            RemoteContexts.fetch(wanted, Build.Entrusted.NOTHING, upload.archive());
+            var request = new RemoteContexts.Request(source.remote(), file, true);
+            RemoteContexts.fetch(request, Build.Entrusted.NOTHING, upload.archive());
         }
         boolean hasCache = source.cachefrom().isEmpty();
         for (String name : source.cachefrom()) {

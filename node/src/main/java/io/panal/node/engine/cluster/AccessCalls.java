@@ -48,7 +48,7 @@ import java.util.concurrent.TimeUnit;
 public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int LINES_MAX = 5_000;
-    private static final int ANSWER_BYTES_MAX = 4 << 20;
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     /// In a swarm of at most so many, workers are asked too, because they may have been managers.
     private static final int FEW_NODES = 20;
@@ -92,7 +92,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
             var outcome = new ApiResult.Submit(command, _ -> new ApiResult.Answered(200, Optional.empty()))
                     .outcome(swarm.submit(command));
             if (outcome.status() != 200) {
-                JsonBodies.answer(call, outcome);
+                JsonBodies.respond(call, outcome);
                 return;
             }
         }
@@ -157,7 +157,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         List<String> problems = new ArrayList<>();
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            var answers = askers.invokeAll(
+            var responses = askers.invokeAll(
                             nodes.stream()
                                     .<Callable<Lines>>map(
                                             node -> () -> node.id().value().equals(self) ? here : ask(node, target))
@@ -166,12 +166,12 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                             TimeUnit.SECONDS)
                     .iterator();
             for (Node node : nodes) {
-                Future<Lines> answer = answers.next();
-                Lines given = answer.state() == Future.State.SUCCESS
-                        ? answer.resultNow()
+                Future<Lines> response = responses.next();
+                Lines given = response.state() == Future.State.SUCCESS
+                        ? response.resultNow()
                         : new Lines(List.of(), List.of("it does not answer, so its lines are missing"));
                 given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
-                given.problems().forEach(why -> problems.add("node %s: %s".formatted(node.hostname(), why)));
+                given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -195,7 +195,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 if (response.status() != 200) {
                     throw new IOException("status " + response.status());
                 }
-                return Codec.JSON.readLimited(response.readNBytes(ANSWER_BYTES_MAX), Lines.class);
+                return Codec.JSON.readLimited(response.readNBytes(RESPONSE_BYTES_MAX), Lines.class);
             }
         }
     }

@@ -32,19 +32,19 @@ public final class BackupCalls implements AutoCloseable {
     }
 
     public void routes(Router router) {
-        router.on("POST", "/panal/swarm/backup", call -> answer(call, () -> backUp(call)))
-                .on("POST", "/panal/swarm/snapshots", call -> answer(call, () -> snapshots(call)))
-                .on("POST", "/panal/swarm/restore", call -> answer(call, () -> restore(call)));
+        router.on("POST", "/panal/swarm/backup", call -> respond(call, () -> backUp(call)))
+                .on("POST", "/panal/swarm/snapshots", call -> respond(call, () -> snapshots(call)))
+                .on("POST", "/panal/swarm/restore", call -> respond(call, () -> restore(call)));
     }
 
     interface Work {
-        Object answer() throws IOException, InterruptedException;
+        Object respond() throws IOException, InterruptedException;
     }
 
-    static void answer(Call call, Work work) throws IOException {
-        Object answer;
+    static void respond(Call call, Work work) throws IOException {
+        Object response;
         try {
-            answer = work.answer();
+            response = work.respond();
         } catch (HttpRefusal refusal) {
             throw refusal;
         } catch (IOException failed) {
@@ -53,7 +53,7 @@ public final class BackupCalls implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new HttpRefusal(503, "the daemon stops: try again");
         }
-        JsonBodies.json(call, 200, answer);
+        JsonBodies.json(call, 200, response);
     }
 
     /// The body has settings by the last word of their labels, such as `to`.

@@ -81,16 +81,16 @@ public final class BuiltImages {
         return images;
     }
 
-    private Optional<SwarmBackups.Image> find(TaskImage wanted)
+    private Optional<SwarmBackups.Image> find(TaskImage requested)
             throws IOException, InterruptedException, InvalidReferenceException {
-        Reference name = Reference.parse(wanted.reference()).taggedByDefault();
-        if (published.contains(wanted)
-                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, wanted.registryAuth()))) {
-            published.add(wanted);
+        Reference name = Reference.parse(requested.reference()).taggedByDefault();
+        if (published.contains(requested)
+                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, requested.registryAuth()))) {
+            published.add(requested);
             return Optional.empty();
         }
         StoredImage image =
-                local.store().findWhole(nodes.ensure(wanted)).orElseThrow(() -> new IOException("it is damaged"));
+                local.store().findWhole(nodes.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
         String tagged = name.name() + name.tag().map(":"::concat).orElse("");
         return Optional.of(new SwarmBackups.Image(
                 tagged + "@" + image.digest(),

@@ -6,8 +6,8 @@ import io.panal.core.api.ApiResult;
 import io.panal.core.api.ChangedFields;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.User;
@@ -59,10 +59,10 @@ public final class ClusterCalls {
     public void routes(Router router) {
         Stream.of(Operation.values())
                 .filter(operation -> operation.place() == Operation.Place.CLUSTER)
-                .forEach(operation -> router.on(operation.method(), operation.pattern(), this::answer));
+                .forEach(operation -> router.on(operation.method(), operation.pattern(), this::respond));
     }
 
-    public void answer(Call call) throws IOException {
+    public void respond(Call call) throws IOException {
         // With an escaped slash, the cluster would read another route than the gate has judged.
         if (Caller.current()
                 .operation()
@@ -72,26 +72,26 @@ public final class ClusterCalls {
             return;
         }
         StockDeployments.note(call, this::freshName);
-        answer(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
+        respond(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
     }
 
     /// Answers a request that may concern this host and the cluster.
     ///
     /// @param body the request's body, already read
-    public void answer(Call call, String body) throws IOException {
-        answer(call, request(call, body));
+    public void respond(Call call, String body) throws IOException {
+        respond(call, request(call, body));
     }
 
-    private void answer(Call call, ApiRequest request) throws IOException {
+    private void respond(Call call, ApiRequest request) throws IOException {
         Optional<View> busy =
                 ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
                         ? swarm.viewOfBusyLeader()
                         : Optional.empty();
         Optional<ApiResult.Answered> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
-            JsonBodies.answer(call, created.get());
+            JsonBodies.respond(call, created.get());
         } else {
-            answerFromNewestState(call, request);
+            respondFromNewestState(call, request);
         }
     }
 
@@ -110,13 +110,13 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Answer answer = submit(StockDeployments.added(submit.command(), call), view);
-        return ServiceBodies.hasLostItsName(request, completed, answer)
+        Response response = submit(StockDeployments.added(submit.command(), call), view);
+        return ServiceBodies.hasLostItsName(request, completed, response)
                 ? Optional.empty()
-                : Optional.of(submit.outcome(answer));
+                : Optional.of(submit.outcome(response));
     }
 
-    private void answerFromNewestState(Call call, ApiRequest request) throws IOException {
+    private void respondFromNewestState(Call call, ApiRequest request) throws IOException {
         Standing asked = swarm.standing();
         boolean isManager = asked instanceof Standing.Manager;
         Optional<View> confirmed = Caller.current().view();
@@ -128,23 +128,23 @@ public final class ClusterCalls {
         ApiRequest completed = isManager ? services.completed(request, view) : request;
         MovedTags.Followed followed =
                 tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
-        switch (api.handle(followed.request(), view, standing, Caller.current().sight())) {
-            case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
+        switch (api.handle(followed.request(), view, standing, Caller.current().visibility())) {
+            case ApiResult.Answered answered -> JsonBodies.respond(call, answered);
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Answer answer = submit(StockDeployments.added(submit.command(), call), view);
-                if (ServiceBodies.hasLostItsName(request, completed, answer)) {
-                    answerFromNewestState(call, request);
+                Response response = submit(StockDeployments.added(submit.command(), call), view);
+                if (ServiceBodies.hasLostItsName(request, completed, response)) {
+                    respondFromNewestState(call, request);
                 } else {
-                    JsonBodies.answer(call, submit.outcome(warned(answer, followed.warnings())));
+                    JsonBodies.respond(call, submit.outcome(warned(response, followed.warnings())));
                 }
             }
             case ApiResult.NotMine _ -> Router.notFound(call);
         }
     }
 
-    private Answer submit(Command asked, View view) throws IOException {
+    private Response submit(Command asked, View view) throws IOException {
         Caller caller = Caller.current();
         Command command = digests.added(asked);
         List<PortConfig> ports = List.of();
@@ -194,13 +194,13 @@ public final class ClusterCalls {
                 .toList();
     }
 
-    private static Answer warned(Answer answer, List<String> more) {
-        return answer instanceof Answer.Done(String id, long version, List<String> warnings)
-                ? new Answer.Done(
+    private static Response warned(Response response, List<String> more) {
+        return response instanceof Response.Done(String id, long version, List<String> warnings)
+                ? new Response.Done(
                         id,
                         version,
                         Stream.concat(warnings.stream(), more.stream()).toList())
-                : answer;
+                : response;
     }
 
     private static ApiRequest request(Call call, String body) {

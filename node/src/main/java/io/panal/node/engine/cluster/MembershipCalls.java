@@ -13,7 +13,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.host.FormerSwarmNetworks;
+import io.panal.node.host.PreviousSwarmNetworks;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,9 +36,9 @@ public final class MembershipCalls {
     private static final List<String> AVAILABILITIES = List.of("", "active", "pause", "drain");
 
     private final Swarm swarm;
-    private final FormerSwarmNetworks networks;
+    private final PreviousSwarmNetworks networks;
 
-    public MembershipCalls(Swarm swarm, FormerSwarmNetworks networks) {
+    public MembershipCalls(Swarm swarm, PreviousSwarmNetworks networks) {
         this.networks = networks;
         this.swarm = swarm;
     }

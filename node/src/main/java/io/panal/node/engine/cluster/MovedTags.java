@@ -86,18 +86,19 @@ public final class MovedTags {
             return request;
         }
         String image = container.path("Image").asString("");
-        Reference wanted = Reference.parse(image);
-        Reference former = Reference.parse(service.spec()
+        Reference requested = Reference.parse(image);
+        Reference previous = Reference.parse(service.spec()
                 .taskTemplate()
                 .containerSpec()
                 .map(ContainerSpec::image)
                 .orElse(""));
-        if (wanted.digest().isPresent() || former.digest().isEmpty()) {
+        if (requested.digest().isPresent() || previous.digest().isEmpty()) {
             return request;
         }
-        boolean keepsLogin = request.registryAuth().isEmpty() && wanted.domain().equals(former.domain());
+        boolean keepsLogin =
+                request.registryAuth().isEmpty() && requested.domain().equals(previous.domain());
         Puller.Resolved found = digests.resolve(
-                wanted,
+                requested,
                 keepsLogin ? view.revisions().require(service.revision()).registryAuth() : request.registryAuth());
         container.put("Image", image + "@" + found.target().digest());
         place(task, found.platforms());

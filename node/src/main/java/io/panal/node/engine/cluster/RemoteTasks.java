@@ -38,7 +38,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Lets clients of a manager use containers of tasks on other nodes: `docker exec`, `logs`, `top`, `stats`,
 /// `inspect`, `cp` and `attach`.
 ///
-/// Forwards the request to the task's node, and what [RelayedAnswer] allows of its answer to the client.
+/// Forwards the request to the task's node, and what [RelayedResponse] allows of its answer to the client.
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
@@ -90,7 +90,7 @@ public final class RemoteTasks {
     ///
     /// @return false if the request is about something else
     /// @throws HttpRefusal if the task's node does not answer
-    public boolean answer(Call call) throws IOException {
+    public boolean respond(Call call) throws IOException {
         Exchange exchange = call.exchange();
         Optional<Destination> destination =
                 !isOfTask() ? Optional.empty() : call.names().containsKey("id") ? ofCommand(call) : ofContainer(call);
@@ -226,14 +226,14 @@ public final class RemoteTasks {
         Exchange exchange = call.exchange();
         String action = call.path().substring(call.path().lastIndexOf('/') + 1);
         try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
-            var answer = new RelayedAnswer(response, action);
-            Optional<byte[]> json = checked(answer, there);
-            if (answer.isDuplex()) {
-                relayStreams(call, answer, stream, there.node());
+            var relayed = new RelayedResponse(response, action);
+            Optional<byte[]> json = checked(relayed, there);
+            if (relayed.isDuplex()) {
+                relayStreams(call, relayed, stream, there.node());
             } else if (json.isPresent()) {
                 exchange.respondJson(response.status(), json.get());
             } else {
-                answer.pass(exchange);
+                relayed.pass(exchange);
             }
             awaitEnd(stream);
         } catch (HttpRefusal | ClientGoneException | InterruptedIOException passed) {
@@ -246,7 +246,7 @@ public final class RemoteTasks {
     /// Checks one answer of a node at a time, because parsing takes many times its size.
     ///
     /// @return the body for the client, if the answer names an object
-    private Optional<byte[]> checked(RelayedAnswer answer, Destination there) throws IOException {
+    private Optional<byte[]> checked(RelayedResponse response, Destination there) throws IOException {
         ReentrantLock turn = turns.computeIfAbsent(there.node(), _ -> new ReentrantLock());
         try {
             turn.lockInterruptibly();
@@ -255,34 +255,35 @@ public final class RemoteTasks {
             throw new InterruptedIOException("context canceled");
         }
         try {
-            answer.check();
-            if (answer.action().equals("exec")) {
-                String id = answer.naming("[0-9a-f]{64}").path("Id").asString();
+            response.check();
+            if (response.action().equals("exec")) {
+                String id = response.naming("[0-9a-f]{64}").path("Id").asString();
                 remember(id, there.node());
                 return Optional.of(ascii("{\"Id\":\"%s\"}\n".formatted(id)));
             }
-            return answer.action().equals("json") && !there.container().isEmpty()
-                    ? Optional.of((answer.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
+            return response.action().equals("json") && !there.container().isEmpty()
+                    ? Optional.of((response.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
                     : Optional.empty();
         } finally {
             turn.unlock();
         }
     }
 
-    private void relayStreams(Call call, RelayedAnswer answer, ByteStream stream, Id<Node> node) throws IOException {
+    private void relayStreams(Call call, RelayedResponse response, ByteStream stream, Id<Node> node)
+            throws IOException {
         Exchange exchange = call.exchange();
-        try (Duplex client = exchange.upgrade(answer.type())) {
+        try (Duplex client = exchange.upgrade(response.type())) {
             Thread input = startInput(
                     exchange, client, stream, exchange.header("Upgrade").isPresent());
             try {
-                answer.copy(client.output());
+                response.copy(client.output());
             } catch (ClientGoneException | InterruptedIOException gone) {
                 throw gone;
             } catch (IOException | RuntimeException broken) {
-                String why = noteBreak(call, node, broken);
+                String reason = noteBreak(call, node, broken);
                 // A terminal's stream cannot say it.
-                if (answer.type().equals(LogFrames.MULTIPLEXED)) {
-                    new LogFrames(client.output(), false).fail(why);
+                if (response.type().equals(LogFrames.MULTIPLEXED)) {
+                    new LogFrames(client.output(), false).fail(reason);
                 }
             } finally {
                 input.interrupt();
@@ -320,15 +321,15 @@ public final class RemoteTasks {
 
     /// @return the message for the client
     private String noteBreak(Call call, Id<Node> node, Exception broken) {
-        String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
+        String reason = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
                 .formatted(node, broken.getMessage());
-        LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), why));
+        LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), reason));
         if (call.path().endsWith("/start")) {
             synchronized (commands) {
-                commands.put(call.name("id"), new Command(node, Caller.current().limited(), Optional.of(why)));
+                commands.put(call.name("id"), new Command(node, Caller.current().limited(), Optional.of(reason)));
             }
         }
-        return why;
+        return reason;
     }
 
     /// A node that could name another node's command would get that command's input.

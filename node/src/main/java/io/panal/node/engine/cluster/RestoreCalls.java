@@ -38,13 +38,13 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     private static final int NODES_AT_ONCE = 32;
 
     public void routes(Router router) {
-        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.answer(call, () -> snapshots(call)))
+        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> snapshots(call)))
                 .on(
                         "GET",
                         "/panal/volumes/{name}/copies",
-                        call -> BackupCalls.answer(call, () -> copies(call.name("name"))))
-                .on("POST", "/panal/volumes/{name}/restore", call -> BackupCalls.answer(call, () -> restore(call)))
-                .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.answer(call, () -> adopt(call)));
+                        call -> BackupCalls.respond(call, () -> copies(call.name("name"))))
+                .on("POST", "/panal/volumes/{name}/restore", call -> BackupCalls.respond(call, () -> restore(call)))
+                .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.respond(call, () -> adopt(call)));
     }
 
     private VolumeSnapshots repository(Call call) throws IOException {
@@ -94,10 +94,10 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                         choice.backup().id(),
                         companions,
                         isAlone));
-        ObjectNode answer = JsonBodies.object().put("ID", id);
-        answer.set("Snapshot", BackupCalls.shown(choice.backup()));
-        choice.newer().ifPresent(newer -> answer.set("Newer", BackupCalls.shown(newer)));
-        return answer.set("Companions", Codec.JSON.tree(companions.keySet()));
+        ObjectNode response = JsonBodies.object().put("ID", id);
+        response.set("Snapshot", BackupCalls.shown(choice.backup()));
+        choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.shown(newer)));
+        return response.set("Companions", Codec.JSON.tree(companions.keySet()));
     }
 
     private void submit(String name, VolumeRequest request) throws IOException {
@@ -113,9 +113,9 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     /// `Silent` names the nodes that could not be asked.
     private Object copies(String name) throws IOException {
         View view = swarm.view();
-        ObjectNode answer = JsonBodies.object();
-        ArrayNode list = answer.putArray("Copies");
-        ArrayNode silent = answer.putArray("Silent");
+        ObjectNode response = JsonBodies.object();
+        ArrayNode list = response.putArray("Copies");
+        ArrayNode silent = response.putArray("Silent");
         view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
                 .gather(Gatherers.mapConcurrent(NODES_AT_ONCE, node -> Map.entry(node, copiesOn(node, name))))
@@ -123,7 +123,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                         .ifPresentOrElse(
                                 copies -> copies.forEach(copy -> list.add(shown(copy, found.getKey(), view))),
                                 () -> silent.add(found.getKey().hostname())));
-        return answer;
+        return response;
     }
 
     private static ObjectNode shown(VolumeInquiries.Copy copy, Node node, View view) {
@@ -145,8 +145,8 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
             return node.isDown()
                     ? Optional.empty()
                     : Optional.of(swarm.askAboutVolume(node.id(), new VolumeInquiries.Copies(name)))
-                            .filter(answer -> answer.error().isEmpty())
-                            .map(VolumeInquiries.Answer::copies);
+                            .filter(response -> response.error().isEmpty())
+                            .map(VolumeInquiries.Response::copies);
         } catch (IOException _) {
             return Optional.empty();
         } catch (InterruptedException _) {
@@ -159,12 +159,12 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         View view = swarm.view();
         String name = call.name("name");
         Node node = node(call, view);
-        String wanted = call.query().text("copy");
+        String requested = call.query().text("copy");
         List<VolumeInquiries.Copy> fitting = copiesOn(node, name)
                 .orElseThrow(
                         () -> new HttpRefusal(503, node.hostname() + " does not answer: try again when it is back"))
                 .stream()
-                .filter(copy -> wanted.isEmpty() || copy.name().equals(wanted))
+                .filter(copy -> requested.isEmpty() || copy.name().equals(requested))
                 .toList();
         if (fitting.size() != 1) {
             throw new HttpRefusal(

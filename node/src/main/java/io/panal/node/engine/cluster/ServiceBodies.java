@@ -6,7 +6,7 @@ import io.panal.core.api.FieldNames;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.SyntaxErrors;
 import io.panal.core.codec.Codec;
-import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
@@ -95,8 +95,8 @@ final class ServiceBodies {
 
     /// Whether the leader has refused the name that [#completed] chose, because another request took it meanwhile.
     /// Nothing was created then, so the request can be completed and sent again.
-    static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Answer answer) {
-        return answer instanceof Answer.NameTaken
+    static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Response response) {
+        return response instanceof Response.NameTaken
                 && name(asked).isEmpty()
                 && !name(completed).isEmpty();
     }

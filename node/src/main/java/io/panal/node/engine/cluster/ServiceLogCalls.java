@@ -93,19 +93,19 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void stream(Call call, boolean terminal, Function<View, Collection<Task>> wanted) throws IOException {
+    private void stream(Call call, boolean terminal, Function<View, Collection<Task>> requested) throws IOException {
         refuseTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (OutputStream out = call.exchange().streamMessages(200, media)) {
-            follow(new LogFrames(out, terminal), options, wanted);
+            follow(new LogFrames(out, terminal), options, requested);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
         }
     }
 
-    private void follow(LogFrames frames, LogOptions options, Function<View, Collection<Task>> wanted)
+    private void follow(LogFrames frames, LogOptions options, Function<View, Collection<Task>> requested)
             throws IOException, InterruptedException {
         Set<Id<Task>> started = new HashSet<>();
         // By node, so that each unreachable node is reported once.
@@ -113,7 +113,7 @@ public final class ServiceLogCalls {
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             do {
-                for (Task task : wanted.apply(swarm.view())) {
+                for (Task task : requested.apply(swarm.view())) {
                     if (task.nodeId().isPresent() && hasContainer(task) && started.add(task.id())) {
                         readers.execute(() -> read(task, frames, options, missing));
                     }
@@ -162,9 +162,9 @@ public final class ServiceLogCalls {
         } catch (IOException | RuntimeException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());
-            String why = "node %s is not available".formatted(node);
-            if (missing.put(node, why) == null && options.query().follow()) {
-                var line = StandardCharsets.UTF_8.encode(why + "\n");
+            String reason = "node %s is not available".formatted(node);
+            if (missing.put(node, reason) == null && options.query().follow()) {
+                var line = StandardCharsets.UTF_8.encode(reason + "\n");
                 send(frames, options.shown(Instant.now(), LogPlan.details(attributes), line));
             }
         } catch (InterruptedException interrupted) {

@@ -4,8 +4,8 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.api.Standing;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Label;
@@ -137,7 +137,7 @@ final class StateBackups implements AutoCloseable {
             changes.keySet().forEach(key -> labels.remove(key, ""));
             var update = new Command.UpdateCluster(
                     cluster.meta().version().index(), cluster.spec().withLabels(labels), nothing, Optional.of(backup));
-            if (swarm.submit(update) instanceof Answer.Done) {
+            if (swarm.submit(update) instanceof Response.Done) {
                 return;
             }
         }

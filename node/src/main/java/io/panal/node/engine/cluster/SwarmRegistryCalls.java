@@ -35,23 +35,23 @@ public final class SwarmRegistryCalls {
     /// With `keeper`, waits until this node knows that the registry's images are kept on this node; an empty
     /// `keeper` means that there is no registry.
     private void show(Call call) throws IOException {
-        Optional<String> wanted = call.query().first("keeper");
-        SwarmRegistry.Status status = awaited(wanted);
+        Optional<String> requested = call.query().first("keeper");
+        SwarmRegistry.Status status = awaited(requested);
         Optional<Node> keeper = status.keeper()
                 .flatMap(id -> swarm.copy().flatMap(view -> view.nodes().find(id)));
-        ObjectNode answer = JsonBodies.object();
-        answer.put("Keeper", status.keeper().map(Id::value).orElse(""));
-        answer.put("Hostname", keeper.map(Node::hostname).orElse(""));
-        answer.put("Address", "127.0.0.1:" + ClusterSpec.REGISTRY_PORT);
-        answer.put("Problem", status.problem());
-        JsonBodies.json(call, 200, answer);
+        ObjectNode response = JsonBodies.object();
+        response.put("Keeper", status.keeper().map(Id::value).orElse(""));
+        response.put("Hostname", keeper.map(Node::hostname).orElse(""));
+        response.put("Address", "127.0.0.1:" + ClusterSpec.REGISTRY_PORT);
+        response.put("Problem", status.problem());
+        JsonBodies.json(call, 200, response);
     }
 
-    private SwarmRegistry.Status awaited(Optional<String> wanted) throws IOException {
-        Optional<Id<Node>> keeper = wanted.filter(id -> !id.isEmpty()).map(Id::new);
+    private SwarmRegistry.Status awaited(Optional<String> requested) throws IOException {
+        Optional<Id<Node>> keeper = requested.filter(id -> !id.isEmpty()).map(Id::new);
         try {
             SwarmRegistry.Status status = registry.await(
-                    now -> now.isKnown() && (wanted.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
+                    now -> now.isKnown() && (requested.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
             if (!status.isKnown()) {
                 throw new HttpRefusal(
                         503,

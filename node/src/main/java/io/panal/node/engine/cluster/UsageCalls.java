@@ -23,7 +23,7 @@ import java.util.Optional;
 /// Also the load of a service that scales.
 public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader) {
     public void routes(Router router) {
-        router.on("GET", "/panal/usage", this::answer);
+        router.on("GET", "/panal/usage", this::respond);
         router.on("GET", "/panal/services/{id}/scaling", this::scaling);
     }
 
@@ -44,7 +44,7 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         }
     }
 
-    private void answer(Call call) throws IOException {
+    private void respond(Call call) throws IOException {
         View state = swarm.copy()
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
         var subject = new SwarmUsage.Subject(

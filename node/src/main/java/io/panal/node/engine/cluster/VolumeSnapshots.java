@@ -66,11 +66,11 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         if (node.isEmpty()) {
             return question.read(setup);
         }
-        VolumeInquiries.Answer answer = swarm.askAboutVolume(node.get().id(), question);
-        if (!answer.error().isEmpty()) {
-            throw new IOException(answer.error());
+        VolumeInquiries.Response response = swarm.askAboutVolume(node.get().id(), question);
+        if (!response.error().isEmpty()) {
+            throw new IOException(response.error());
         }
-        return answer.backups();
+        return response.backups();
     }
 
     String author() {
@@ -81,16 +81,16 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         return Repositories.isAncestor(backup.author(), author());
     }
 
-    /// @param wanted an id, [#LATEST], or empty for the last good backup
-    Choice choose(String name, String wanted) throws IOException, InterruptedException {
+    /// @param requested an id, [#LATEST], or empty for the last good backup
+    Choice choose(String name, String requested) throws IOException, InterruptedException {
         List<Backup> all = list(name);
-        if (!wanted.isEmpty() && !wanted.equals(LATEST)) {
+        if (!requested.isEmpty() && !requested.equals(LATEST)) {
             return new Choice(
-                    Backup.among(all, wanted)
+                    Backup.among(all, requested)
                             .orElseThrow(() -> new HttpRefusal(
                                     404,
                                     "the repository has no snapshot %2$s of volume %1$s: `panal volume snapshots %1$s` lists them"
-                                            .formatted(name, wanted))),
+                                            .formatted(name, requested))),
                     Optional.empty());
         }
         Optional<Backup> newest =
@@ -98,7 +98,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         Optional<String> recorded = view.volumeNamed(name)
                 .flatMap(volume -> volume.backups().lastGood())
                 .map(Volume.Outcome::result);
-        if (wanted.isEmpty() && recorded.isPresent()) {
+        if (requested.isEmpty() && recorded.isPresent()) {
             Backup backup = Backup.among(all, recorded.get())
                     .orElseThrow(() -> new HttpRefusal(
                             404,

@@ -118,7 +118,7 @@ public final class ArchiveCalls {
 
     private void look(Call call) throws IOException {
         Container container = host.lookup().require(call.name("name"));
-        call.exchange().answerHeader(STAT, stat(call, container));
+        call.exchange().responseHeader(STAT, stat(call, container));
         JsonBodies.empty(call, 200);
     }
 
@@ -139,7 +139,7 @@ public final class ArchiveCalls {
         boolean isDot =
                 plain.getFileName() == null && !call.query().text("path").matches("/+");
         String name = content || isDot ? "." : nameOf(plain);
-        call.exchange().answerHeader(STAT, stat);
+        call.exchange().responseHeader(STAT, stat);
         try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             boolean _ = host.containers().files(container.id(), () -> {

@@ -64,10 +64,10 @@ final class ContainerFilters {
         }
     }
 
-    private static void refuse(Filters filters, String filter, Pattern form, String why) throws HttpRefusal {
+    private static void refuse(Filters filters, String filter, Pattern form, String reason) throws HttpRefusal {
         for (String value : filters.all(filter)) {
             if (!form.matcher(value).matches()) {
-                throw new HttpRefusal(400, "invalid filter '%s=%s': %s".formatted(filter, value, why));
+                throw new HttpRefusal(400, "invalid filter '%s=%s': %s".formatted(filter, value, reason));
             }
         }
     }
@@ -118,9 +118,9 @@ final class ContainerFilters {
                 .anyMatch(port -> isAmong(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 
-    private static boolean isAmong(String port, String protocol, List<String> wanted) {
+    private static boolean isAmong(String port, String protocol, List<String> requested) {
         return port.matches("[0-9]{1,5}")
-                && wanted.stream()
+                && requested.stream()
                         .filter(range -> protocol(range).equals(protocol))
                         .map(range -> range.split("/", 2)[0].split("-", 2))
                         .filter(ends -> Stream.of(ends).allMatch(end -> end.matches("[0-9]{1,5}")))
@@ -129,8 +129,8 @@ final class ContainerFilters {
     }
 
     /// Docker treats the filter as a regular expression and searches `/name` for it.
-    private static boolean named(String name, List<String> wanted) {
-        return wanted.isEmpty() || wanted.stream().anyMatch(text -> found(text, name));
+    private static boolean named(String name, List<String> requested) {
+        return requested.isEmpty() || requested.stream().anyMatch(text -> found(text, name));
     }
 
     private static boolean found(String text, String name) {

@@ -339,8 +339,8 @@ public final class ExecCalls {
         if (text.matches("0*[0-9]{1,10}") && Long.parseLong(text) < 1L << 32) {
             return Integer.parseUnsignedInt(text);
         }
-        String why = text.matches("-?[0-9]+") ? "value out of range" : "invalid syntax";
-        throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(measure, text, why));
+        String reason = text.matches("-?[0-9]+") ? "value out of range" : "invalid syntax";
+        throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(measure, text, reason));
     }
 
     private void inspect(Call call) throws IOException {

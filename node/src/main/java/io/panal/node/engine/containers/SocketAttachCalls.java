@@ -54,7 +54,7 @@ public final class SocketAttachCalls {
             if (call.query().isSet("stream")) {
                 Thread input = Thread.ofVirtual()
                         .name("attach websocket input")
-                        .start(() -> feed(container, attachment, socket, isWanted(call, "stdin")));
+                        .start(() -> feed(container, attachment, socket, isRequested(call, "stdin")));
                 try {
                     attachment.forward((stream, bytes) -> send(call, socket, stream, bytes));
                 } finally {
@@ -66,14 +66,14 @@ public final class SocketAttachCalls {
     }
 
     /// Before API 1.42 all three streams were open, whatever the client asked for.
-    private static boolean isWanted(Call call, String stream) {
+    private static boolean isRequested(Call call, String stream) {
         return !call.version().isAtLeast(42) || call.query().isSet(stream);
     }
 
     /// Before API 1.28 messages were sent as text.
     private static void send(Call call, WebSocket socket, LogStream stream, byte[] bytes) throws IOException {
         ApiVersion version = call.version();
-        if (!isWanted(call, stream == LogStream.STDOUT ? "stdout" : "stderr")) {
+        if (!isRequested(call, stream == LogStream.STDOUT ? "stdout" : "stderr")) {
             return;
         }
         if (version.isAtLeast(28)) {
@@ -84,9 +84,9 @@ public final class SocketAttachCalls {
     }
 
     /// Copies input until the client closes the socket.
-    private void feed(Container container, Attachment attachment, WebSocket socket, boolean wanted) {
+    private void feed(Container container, Attachment attachment, WebSocket socket, boolean requested) {
         OutputStream input =
-                wanted ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
+                requested ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
         try {
             for (Optional<WebSocket.Message> next = socket.receive(); next.isPresent(); next = socket.receive()) {
                 pass(next.get(), input);

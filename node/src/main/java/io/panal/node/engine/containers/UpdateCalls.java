@@ -51,12 +51,12 @@ public final class UpdateCalls {
         Resources asked = read.body().resources();
         boolean isWeightless =
                 asked.blkioWeight() != 0 && !containers.diskWeights().whole();
-        Resources wanted = isWeightless ? asked.unweighted() : asked;
+        Resources requested = isWeightless ? asked.unweighted() : asked;
         ContainerDetails details = ContainerDetails.of(container);
         ContainerLimits before = container.plan().host().limits();
         long quota = details.hostConfig().resources().cpuQuota();
-        refuseTwoShares(container, quota, wanted);
-        ContainerLimits after = changed(container, quota, wanted);
+        refuseTwoShares(container, quota, requested);
+        ContainerLimits after = changed(container, quota, requested);
         if (details.isAutoRemoved() && RestartPolicies.restarts(policy)) {
             throw conflict(
                     container.id(), "Restart policy cannot be updated because AutoRemove is enabled for the container");
@@ -78,26 +78,27 @@ public final class UpdateCalls {
     /// CPU limits can be set as a quota or in CPUs; an update cannot switch between the two.
     ///
     /// @param quota the container's present quota; 0 if its limit was set in CPUs
-    private static void refuseTwoShares(Container container, long quota, Resources wanted) throws IOException {
+    private static void refuseTwoShares(Container container, long quota, Resources requested) throws IOException {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
         boolean isWeighed = quota <= 0 && now.nanoCpus() > 0;
-        refuse(id, wanted.nanoCpus() > 0 && now.fine().periodMicros() > 0, "Nano CPUs", "CPU Period");
-        refuse(id, wanted.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
-        refuse(id, wanted.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
-        refuse(id, wanted.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
+        refuse(id, requested.nanoCpus() > 0 && now.fine().periodMicros() > 0, "Nano CPUs", "CPU Period");
+        refuse(id, requested.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
+        refuse(id, requested.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
+        refuse(id, requested.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
     }
 
-    private static void refuse(String id, boolean conflicts, String wanted, String present) throws IOException {
+    private static void refuse(String id, boolean conflicts, String requested, String present) throws IOException {
         if (conflicts) {
             throw conflict(
                     id,
-                    "Conflicting options: %s cannot be updated as %s has already been set".formatted(wanted, present));
+                    "Conflicting options: %s cannot be updated as %s has already been set"
+                            .formatted(requested, present));
         }
     }
 
-    private static HttpRefusal conflict(String id, String why) {
-        return new HttpRefusal(409, "Cannot update container %s: %s".formatted(id, why));
+    private static HttpRefusal conflict(String id, String reason) {
+        return new HttpRefusal(409, "Cannot update container %s: %s".formatted(id, reason));
     }
 
     /// Values that the request omits stay unchanged.
@@ -105,15 +106,15 @@ public final class UpdateCalls {
     /// @param quota the container's present quota
     private static ContainerLimits changed(Container container, long quota, Resources asked) throws IOException {
         ContainerLimits before = container.plan().host().limits();
-        ContainerLimits wanted = ContainerCreation.share(asked, before.memoryBytes());
-        ExtraLimits fine = wanted.fine().over(before.fine());
-        long memory = wanted.memoryBytes() == 0 ? before.memoryBytes() : wanted.memoryBytes();
+        ContainerLimits requested = ContainerCreation.share(asked, before.memoryBytes());
+        ExtraLimits fine = requested.fine().over(before.fine());
+        long memory = requested.memoryBytes() == 0 ? before.memoryBytes() : requested.memoryBytes();
         if (fine.swapBytes() > 0 && fine.swapBytes() < memory) {
             throw conflict(
                     container.id(),
                     "Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time");
         }
-        long pids = wanted.pids() == 0 ? ContainerLimits.LIFTED : wanted.pids();
+        long pids = requested.pids() == 0 ? ContainerLimits.LIFTED : requested.pids();
         return new ContainerLimits(
                 nanoCpus(before, quota, asked, fine),
                 memory,
@@ -124,14 +125,14 @@ public final class UpdateCalls {
     }
 
     /// The quota and the period may each come from this request or from an earlier one.
-    private static long nanoCpus(ContainerLimits before, long formerQuota, Resources asked, ExtraLimits fine) {
+    private static long nanoCpus(ContainerLimits before, long previousQuota, Resources asked, ExtraLimits fine) {
         if (asked.nanoCpus() > 0) {
             return asked.nanoCpus();
         }
         if (asked.cpuQuota() < 0) {
             return ContainerLimits.LIFTED;
         }
-        long quota = asked.cpuQuota() == 0 ? formerQuota : asked.cpuQuota();
+        long quota = asked.cpuQuota() == 0 ? previousQuota : asked.cpuQuota();
         return quota > 0 ? ContainerLimits.nanoCpus(quota, fine.periodMicros()) : before.nanoCpus();
     }
 
@@ -139,7 +140,7 @@ public final class UpdateCalls {
     private void describe(Container container, UpdateContainer asked) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Optional<RestartPolicy> policy =
-                asked.restartPolicy().filter(wanted -> !wanted.name().isEmpty());
+                asked.restartPolicy().filter(requested -> !requested.name().isEmpty());
         long quota = asked.resources().cpuQuota();
         if (!details.isOfUser() && policy.isPresent()) {
             throw new HttpRefusal(

@@ -51,7 +51,7 @@ public final class JsonBodies {
         call.exchange().respondEmpty(status);
     }
 
-    public static void answer(Call call, ApiResult.Answered answered) throws IOException {
+    public static void respond(Call call, ApiResult.Answered answered) throws IOException {
         Optional<JsonNode> body = answered.body();
         if (body.isPresent()) {
             json(call, answered.status(), body.get());

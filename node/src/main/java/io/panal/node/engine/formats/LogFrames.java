@@ -65,11 +65,11 @@ public final class LogFrames {
     /// Ends the output with an error, which the client prints before it fails.
     ///
     /// @throws IOException for a terminal, whose stream has no frame for errors: the response must break off
-    public synchronized void fail(String why) throws IOException {
-        write(OF_DAEMON, (why + "\n").getBytes(StandardCharsets.UTF_8));
+    public synchronized void fail(String reason) throws IOException {
+        write(OF_DAEMON, (reason + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
         if (raw) {
-            throw new IOException(why);
+            throw new IOException(reason);
         }
     }
 

@@ -67,7 +67,7 @@ public final class CommitCalls {
     }
 
     /// @param usual comment for the image if the request has none
-    private static Commit wanted(Call call, List<String> names, String usual) {
+    private static Commit requested(Call call, List<String> names, String usual) {
         String said = call.query().text("comment") + call.query().text("message");
         return new Commit(
                 said.isEmpty() ? usual : said,
@@ -91,7 +91,7 @@ public final class CommitCalls {
                 && !running.paused()
                 && isPausedNow(container.id());
         try {
-            StoredImage image = wanted(call, names, "").of(host.containers(), container, configurations);
+            StoredImage image = requested(call, names, "").of(host.containers(), container, configurations);
             Map<String, String> facts = Map.of(
                     "comment", call.query().text("comment"),
                     "imageID", image.configuration().id(),
@@ -146,7 +146,7 @@ public final class CommitCalls {
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive upload = uploads.of(call.exchange().body())) {
             StoredImage image =
-                    wanted(call, names, "Imported from -").of(host.containers(), upload.archive(), platform);
+                    requested(call, names, "Imported from -").of(host.containers(), upload.archive(), platform);
             String id = image.configuration().id();
             events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
             lines.accept(PullProgress.line(id));

@@ -84,12 +84,12 @@ public final class ImageCalls {
 
     private void list(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), FILTERS);
-        List<String> wanted = new ArrayList<>(filters.all("reference"));
+        List<String> requested = new ArrayList<>(filters.all("reference"));
         ImageParameters.Listing asked = call.read(ImageParameters.Listing.class);
         if (!asked.filter().isEmpty()) {
-            wanted.add(asked.filter());
+            requested.add(asked.filter());
         }
-        var patterns = new ImagePatterns(wanted);
+        var patterns = new ImagePatterns(requested);
         List<ImageJson.Shown> listed = new ArrayList<>();
         Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
         Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
@@ -104,7 +104,7 @@ public final class ImageCalls {
             boolean fits = filters.labels("label", shown.image().configuration().labels())
                     && dangling.map(isDangling -> isDangling == shown.tags().isEmpty())
                             .orElse(true)
-                    && (wanted.isEmpty() || !shown.matching(patterns).names().isEmpty());
+                    && (requested.isEmpty() || !shown.matching(patterns).names().isEmpty());
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
             boolean hidden = shown.isStep() && (!isWhole || ancestry.isCached(shown));

@@ -125,14 +125,14 @@ public final class RegistryCalls {
     /// @param tag the tag, as in [#reference(String, String)]
     /// @throws HttpRefusal if the name has a digest, which only the content can give, or could be taken for an id
     public static Reference newName(String name, String tag) throws HttpRefusal {
-        Reference wanted = reference(name, tag);
-        if (wanted.digest().isPresent()) {
+        Reference requested = reference(name, tag);
+        if (requested.digest().isPresent()) {
             throw new HttpRefusal(400, "refusing to create a tag with a digest reference");
         }
-        if (wanted.familiarName().equals("sha256")) {
+        if (requested.familiarName().equals("sha256")) {
             throw new HttpRefusal(400, "refusing to create an ambiguous tag using digest algorithm as name");
         }
-        return wanted.taggedByDefault();
+        return requested.taggedByDefault();
     }
 
     /// Reads the header `X-Registry-Auth`: base 64 of JSON. An unreadable one counts as none, as in dockerd.

@@ -12,8 +12,8 @@ final class RequestedPlatforms {
 
     /// @param name the image's name for messages
     /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
-    static void require(StoredImage image, String name, Iterable<PlatformSpec> wanted) throws HttpRefusal {
-        for (PlatformSpec each : wanted) {
+    static void require(StoredImage image, String name, Iterable<PlatformSpec> requested) throws HttpRefusal {
+        for (PlatformSpec each : requested) {
             if (!platform(each).runs(platformOf(image))) {
                 throw new HttpRefusal(
                         404,
@@ -24,11 +24,11 @@ final class RequestedPlatforms {
     }
 
     /// @throws HttpRefusal 400 if the platform is incomplete
-    static Platform platform(PlatformSpec wanted) throws HttpRefusal {
-        if (wanted.os().isEmpty() || wanted.architecture().isEmpty()) {
+    static Platform platform(PlatformSpec requested) throws HttpRefusal {
+        if (requested.os().isEmpty() || requested.architecture().isEmpty()) {
             throw new HttpRefusal(400, "both OS and Architecture must be provided");
         }
-        return new Platform(wanted.os(), wanted.architecture(), wanted.variant());
+        return new Platform(requested.os(), requested.architecture(), requested.variant());
     }
 
     static Platform platformOf(StoredImage image) {
@@ -38,8 +38,8 @@ final class RequestedPlatforms {
 
     /// @throws HttpRefusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
     ///   stores only one
-    static void refuseSeveral(List<PlatformSpec> wanted, boolean isKnown) throws HttpRefusal {
-        if (wanted.size() > 1) {
+    static void refuseSeveral(List<PlatformSpec> requested, boolean isKnown) throws HttpRefusal {
+        if (requested.size() > 1) {
             throw new HttpRefusal(
                     400,
                     isKnown

@@ -68,9 +68,9 @@ public final class SaveCalls {
             tag.ifPresent(tags.computeIfAbsent(id, _ -> new LinkedHashSet<>())::add);
         }
 
-        List<ArchiveSave.Wanted> all() {
+        List<ArchiveSave.TaggedImage> all() {
             return images.entrySet().stream()
-                    .map(entry -> new ArchiveSave.Wanted(
+                    .map(entry -> new ArchiveSave.TaggedImage(
                             entry.getValue(), List.copyOf(tags.getOrDefault(entry.getKey(), Set.of()))))
                     .toList();
         }
@@ -82,9 +82,9 @@ public final class SaveCalls {
         for (String text : asked) {
             choose(chosen, text);
         }
-        List<ArchiveSave.Wanted> images = chosen.all();
+        List<ArchiveSave.TaggedImage> images = chosen.all();
         List<PlatformSpec> platforms = platforms(call);
-        for (ArchiveSave.Wanted one : images) {
+        for (ArchiveSave.TaggedImage one : images) {
             String name = one.tags().isEmpty()
                     ? one.image().configuration().id()
                     : one.tags().getFirst().familiar();
@@ -93,7 +93,7 @@ public final class SaveCalls {
         try (OutputStream out = call.exchange().stream(200, "application/x-tar")) {
             ArchiveSave.save(store, images, out);
         }
-        for (ArchiveSave.Wanted one : images) {
+        for (ArchiveSave.TaggedImage one : images) {
             String id = one.image().configuration().id();
             events.publishLocal("image", "save", id, Map.of("name", id), Instant.now());
         }
@@ -161,8 +161,8 @@ public final class SaveCalls {
     }
 
     /// A client that still sends would report a broken pipe in place of the reason.
-    private static void fail(Call call, ProgressLines lines, HttpRefusal why) throws IOException {
+    private static void fail(Call call, ProgressLines lines, HttpRefusal reason) throws IOException {
         call.exchange().body().transferTo(OutputStream.nullOutputStream());
-        lines.failInside(why);
+        lines.failInside(reason);
     }
 }

@@ -10,8 +10,8 @@ import io.panal.core.api.Lookup;
 import io.panal.core.api.Parameters;
 import io.panal.core.api.Standing;
 import io.panal.core.host.CreateNetwork;
-import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
 import io.panal.core.model.Network;
 import io.panal.core.store.View;
 import io.panal.http.Call;
@@ -247,7 +247,7 @@ public final class NetworkCalls {
             return;
         }
         switch (swarm.standing()) {
-            case Standing.Manager _ -> cluster.answer(call, text);
+            case Standing.Manager _ -> cluster.respond(call, text);
             case Standing.Worker _ ->
                 throw new HttpRefusal(
                         403,
@@ -256,7 +256,7 @@ public final class NetworkCalls {
                 throw new HttpRefusal(500, outside.refusal().orElseThrow());
             case Standing.Locked locked ->
                 throw new HttpRefusal(503, locked.refusal().orElseThrow());
-            case Standing.Unusable(String why) -> throw new HttpRefusal(503, why);
+            case Standing.Unusable(String reason) -> throw new HttpRefusal(503, reason);
         }
     }
 
@@ -314,7 +314,7 @@ public final class NetworkCalls {
             return;
         }
         if (swarm.standing() instanceof Standing.Manager) {
-            cluster.answer(call, "");
+            cluster.respond(call, "");
         } else {
             throw new HttpRefusal(404, "network %s not found".formatted(name));
         }
@@ -338,7 +338,7 @@ public final class NetworkCalls {
                 if (!network.spec().ingress()
                         && ClusterNetworkCalls.isShown(network)
                         && filters.fits(network.spec().labels(), network.meta().createdAt())
-                        && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Answer.Done) {
+                        && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Response.Done) {
                     gone.add(network.spec().name());
                 }
             }

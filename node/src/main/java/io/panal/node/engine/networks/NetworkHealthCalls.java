@@ -51,43 +51,44 @@ public final class NetworkHealthCalls {
     }
 
     public void routes(Router router) {
-        router.on("GET", "/panal/network", call -> answer(call, false))
-                .on("POST", "/panal/network/repair", call -> answer(call, true));
+        router.on("GET", "/panal/network", call -> respond(call, false))
+                .on("POST", "/panal/network/repair", call -> respond(call, true));
     }
 
     /// A node, and the question to it.
     private record Asked(String id, String hostname, Callable<NetworkHealth> question) {}
 
-    private void answer(Call call, boolean mending) throws IOException {
-        List<String> wanted = Filters.of(call.query(), List.of("node")).all("node");
+    private void respond(Call call, boolean mending) throws IOException {
+        List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
         // Uses this manager's own copy, because the check is most useful when there is no leader.
         Optional<View> state = swarm.copy();
-        ObjectNode answer = JsonBodies.object();
-        answer.put("Scope", state.isPresent() ? "swarm" : "node");
-        ArrayNode nodes = answer.putArray("Nodes");
-        List<Asked> asked = state.isPresent() ? inSwarm(state.get(), wanted, mending) : List.of(here(wanted, mending));
+        ObjectNode response = JsonBodies.object();
+        response.put("Scope", state.isPresent() ? "swarm" : "node");
+        ArrayNode nodes = response.putArray("Nodes");
+        List<Asked> asked =
+                state.isPresent() ? inSwarm(state.get(), requested, mending) : List.of(here(requested, mending));
         asked = call.query().text("compare").equals("false") ? List.of() : asked;
-        List<Future<NetworkHealth>> answers = answers(asked);
+        List<Future<NetworkHealth>> responses = responses(asked);
         Map<String, String> cutOff = state.map(Problems::cutOff).orElse(Map.of());
         for (int at = 0; at < asked.size(); at++) {
             ObjectNode node = nodes.addObject();
-            put(node, asked.get(at), answers.get(at));
+            put(node, asked.get(at), responses.get(at));
             Optional.ofNullable(cutOff.get(asked.get(at).id())).ifPresent(node.withArrayProperty("Problems")::add);
         }
         if (local.isOpenRouter()) {
-            answer.put("OpenRouter", true);
+            response.put("OpenRouter", true);
         }
-        JsonBodies.json(call, 200, answer);
+        JsonBodies.json(call, 200, response);
     }
 
-    private List<Asked> inSwarm(View state, List<String> wanted, boolean mending) {
+    private List<Asked> inSwarm(View state, List<String> requested, boolean mending) {
         List<Node> nodes = new ArrayList<>();
-        for (String name : wanted) {
+        for (String name : requested) {
             nodes.add(
                     Lookup.node(state, name.equals("self") ? swarm.membership().nodeId() : name));
         }
         Id<Node> self = new Id<>(swarm.membership().nodeId());
-        return (wanted.isEmpty() ? state.nodes().all() : nodes)
+        return (requested.isEmpty() ? state.nodes().all() : nodes)
                 .stream()
                         .distinct()
                         .map(node -> new Asked(
@@ -97,11 +98,11 @@ public final class NetworkHealthCalls {
                         .toList();
     }
 
-    private Asked here(List<String> wanted, boolean mending) throws IOException {
+    private Asked here(List<String> requested, boolean mending) throws IOException {
         String id = swarm.membership().nodeId();
         String hostname = HostFacts.read().hostname();
         List<String> names = List.of("self", id, hostname);
-        for (String name : wanted) {
+        for (String name : requested) {
             if (!names.contains(name)) {
                 throw new HttpRefusal(
                         503, "only a manager can check node %s: run this command on a manager".formatted(name));
@@ -110,7 +111,7 @@ public final class NetworkHealthCalls {
         return new Asked(id, hostname, () -> local.health(mending));
     }
 
-    private static List<Future<NetworkHealth>> answers(List<Asked> asked) throws IOException {
+    private static List<Future<NetworkHealth>> responses(List<Asked> asked) throws IOException {
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             return askers.invokeAll(
@@ -123,15 +124,15 @@ public final class NetworkHealthCalls {
         }
     }
 
-    private static void put(ObjectNode node, Asked asked, Future<NetworkHealth> answer) throws IOException {
+    private static void put(ObjectNode node, Asked asked, Future<NetworkHealth> response) throws IOException {
         node.put("ID", asked.id()).put("Hostname", asked.hostname());
         NetworkHealth health = new NetworkHealth(List.of(), List.of());
         String error = "";
         try {
-            if (answer.isCancelled()) {
+            if (response.isCancelled()) {
                 error = "it has not answered for %d s".formatted(TIMEOUT.toSeconds());
             } else {
-                health = answer.get();
+                health = response.get();
             }
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();

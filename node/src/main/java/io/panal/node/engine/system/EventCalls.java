@@ -64,8 +64,8 @@ public final class EventCalls {
                 OutputStream out = call.exchange().stream(200, form(call))) {
             pass(
                     listener,
-                    event -> Caller.current().sight().stream()
-                                    .allMatch(sight -> sight.seesEvent(event.type(), event.stack()))
+                    event -> Caller.current().visibility().stream()
+                                    .allMatch(visibility -> visibility.seesEvent(event.type(), event.stack()))
                             && fits(event, filters)
                             && isKnown(event, call.version()),
                     until,
@@ -103,7 +103,7 @@ public final class EventCalls {
                 || !event.action().equals("create");
     }
 
-    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> wanted, Optional<Instant> until, Lines lines)
+    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, Lines lines)
             throws IOException, InterruptedException {
         while (true) {
             if (listener.isBehind()) {
@@ -117,7 +117,7 @@ public final class EventCalls {
             if (event != null && until.filter(event.at()::isAfter).isPresent()) {
                 return;
             }
-            if (event != null && wanted.test(event)) {
+            if (event != null && matches.test(event)) {
                 lines.write(event);
             }
         }

@@ -82,13 +82,13 @@ public final class VersionCalls {
     }
 
     private void ping(Call call) throws IOException {
-        call.exchange().answerHeader("Cache-Control", "no-cache, no-store, must-revalidate");
-        call.exchange().answerHeader("Pragma", "no-cache");
-        call.exchange().answerHeader("Builder-Version", "2");
+        call.exchange().responseHeader("Cache-Control", "no-cache, no-store, must-revalidate");
+        call.exchange().responseHeader("Pragma", "no-cache");
+        call.exchange().responseHeader("Builder-Version", "2");
         Swarm.Membership membership = swarm.membership();
         String role = membership.control() ? "/manager" : "/worker";
         call.exchange()
-                .answerHeader("Swarm", membership.state().equals("active") ? "active" + role : membership.state());
+                .responseHeader("Swarm", membership.state().equals("active") ? "active" + role : membership.state());
         byte[] body = call.exchange().method().equals("HEAD") ? new byte[0] : "OK".getBytes(StandardCharsets.UTF_8);
         call.exchange().respond(200, "text/plain; charset=utf-8", body);
     }

@@ -52,9 +52,9 @@ class MovedTagsTest {
             Panal-Client/0.1.0   | app:1@OLD | app:2     | ''                | app:2
             """)
     void aPinnedServiceGetsTheDigestThatTheClient29DoesNotAskFor(
-            String client, String former, String sent, String query, String stored) throws IOException {
-        ApiRequest followed =
-                tags.follow(update(body(sent), query, ""), client, view(former)).request();
+            String client, String previous, String sent, String query, String stored) throws IOException {
+        ApiRequest followed = tags.follow(update(body(sent), query, ""), client, view(previous))
+                .request();
 
         assertThat(spec(followed.body()).taskTemplate().containerSpec())
                 .isEqualTo(spec(body(stored)).taskTemplate().containerSpec());

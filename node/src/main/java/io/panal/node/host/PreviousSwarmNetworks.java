@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /// Removes the swarm's networks from this host's containers after the host has left the swarm. The containers stay on
 /// their other networks and start without the removed ones, as in dockerd.
-public record FormerSwarmNetworks(Containers containers, ContainerNetworks networks) {
+public record PreviousSwarmNetworks(Containers containers, ContainerNetworks networks) {
     public void removeSwarmNetworks() throws IOException {
         for (Container container : containers.list()) {
             ContainerDetails now = ContainerDetails.of(container);

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// The client gets a response that this manager writes: no other status, media type or header can reach it.
 ///
 /// @param action the last segment of the request's path
-record RelayedAnswer(ParsedResponse response, String action) {
+record RelayedResponse(ParsedResponse response, String action) {
     private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 409, 413, 500, 501, 503);
     private static final String STAT = "X-Docker-Container-Path-Stat";
     private static final int JSON_BYTES = 4 << 20;
@@ -35,8 +35,8 @@ record RelayedAnswer(ParsedResponse response, String action) {
         int status = response.status();
         if (REFUSALS.contains(status)) {
             byte[] body = body();
-            String why = body.length == 0 ? "" : parsed(body).path("message").asString("");
-            throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(why)));
+            String reason = body.length == 0 ? "" : parsed(body).path("message").asString("");
+            throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(reason)));
         }
         Set<String> types = switch (action) {
             case "logs", "attach" -> Set.of(LogFrames.RAW, LogFrames.MULTIPLEXED);
@@ -96,7 +96,7 @@ record RelayedAnswer(ParsedResponse response, String action) {
     /// Answers a client whose connection is not upgraded.
     void pass(Exchange client) throws IOException {
         if (action.equals("archive") && !response.header(STAT).isEmpty()) {
-            client.answerHeader(STAT, response.header(STAT));
+            client.responseHeader(STAT, response.header(STAT));
         }
         if (type().isEmpty()) {
             client.respondEmpty(200);

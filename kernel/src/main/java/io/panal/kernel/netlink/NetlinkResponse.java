@@ -11,7 +11,7 @@ import java.util.Optional;
 ///
 /// It ignores messages with another port id or sequence number: after a failed receive, the socket's buffer may still
 /// hold answers to earlier requests. Source: netlink(7).
-final class NetlinkAnswer {
+final class NetlinkResponse {
     private static final int TYPE_ERROR = 2;
     private static final int TYPE_DONE = 3;
     private static final int FLAG_INTERRUPTED = 0x10;
@@ -29,7 +29,7 @@ final class NetlinkAnswer {
 
     /// @param firstSequence number of the first request; the others follow
     /// @param port id of the socket that sent them
-    NetlinkAnswer(List<NetlinkMessage> requests, int firstSequence, int port) {
+    NetlinkResponse(List<NetlinkMessage> requests, int firstSequence, int port) {
         this.requests = List.copyOf(requests);
         this.firstSequence = firstSequence;
         this.port = port;

@@ -5,8 +5,8 @@ import io.panal.core.codec.Codec;
 import java.io.IOException;
 
 /// Reads a node's one answer to a manager's question. That node may be compromised.
-final class NodeAnswers {
-    private NodeAnswers() {}
+final class NodeResponses {
+    private NodeResponses() {}
 
     /// @param type a record whose constructor refuses missing values
     static <T> T receive(ByteStream stream, Class<T> type) throws IOException, InterruptedException {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /// Waits for the daemon of a host that is reached by SSH. If it does not answer, asks the host for the reason.
-record ServerAnswer(Server server) implements MachineHost.Answer {
+record ServerReadiness(Server server) implements MachineHost.Readiness {
     private static final Duration STANDSTILL = Duration.ofMinutes(2);
     private static final Duration QUESTION = Duration.ofSeconds(15);
     private static final Duration ONE_ANSWER = Duration.ofSeconds(5);

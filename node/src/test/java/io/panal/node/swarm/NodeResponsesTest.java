@@ -10,13 +10,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-class NodeAnswersTest {
+class NodeResponsesTest {
     @ParameterizedTest
     @ValueSource(strings = {"7", "{\"Backups\":7}", "{\"Backups\":[null]}", "{\"Backups\":[{}]}"})
     void aMalformedListOfSnapshotsIsTheNodesFailure(String json) {
         byte[] content = Codec.BINARY.write(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), JsonNode.class));
 
-        assertThatThrownBy(() -> NodeAnswers.read(content, VolumeInquiries.Answer.class))
+        assertThatThrownBy(() -> NodeResponses.read(content, VolumeInquiries.Response.class))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("malformed");
     }

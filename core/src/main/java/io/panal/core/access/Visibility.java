@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// What a user who is no administrator sees of the swarm.
 ///
 /// @param rights the user's rights, or fewer
-public record Sight(User user, User.Rights rights, View view) {
+public record Visibility(User user, User.Rights rights, View view) {
     private static final List<String> OF_INFO = List.of(
             "ID",
             "Name",
@@ -47,11 +47,11 @@ public record Sight(User user, User.Rights rights, View view) {
     /// A filter would confirm a guess of a hidden value, so it finds only what the user deploys.
     ///
     /// @param labels the request's filters, as `NAME` or `NAME=VALUE`
-    public Sight withFilters(List<String> labels) {
+    public Visibility withFilters(List<String> labels) {
         boolean isGuess =
                 labels.stream().anyMatch(label -> label.contains("=") && !OPEN_LABELS.contains(label.split("=", 2)[0]));
         return isGuess
-                ? new Sight(
+                ? new Visibility(
                         user, new User.Rights(false, List.of(), rights.deploy(), rights.grants(), rights.tasks()), view)
                 : this;
     }
@@ -95,12 +95,12 @@ public record Sight(User user, User.Rights rights, View view) {
     /// Trims a successful answer, or one element of a list, in place.
     ///
     /// @return whether the user may have it then
-    public boolean shows(Operation operation, JsonNode answer) {
-        if (answer instanceof ArrayNode list) {
+    public boolean shows(Operation operation, JsonNode response) {
+        if (response instanceof ArrayNode list) {
             list.removeIf(element -> !shows(operation, element));
             return true;
         }
-        ObjectNode json = (ObjectNode) answer;
+        ObjectNode json = (ObjectNode) response;
         switch (operation) {
             case SERVICE_LIST,
                     SERVICE_INSPECT,
@@ -208,6 +208,6 @@ public record Sight(User user, User.Rights rights, View view) {
                     .forEach(name ->
                             object.put(name, withoutCommand(object.path(name).asString(""))));
         }
-        node.forEach(Sight::withoutValues);
+        node.forEach(Visibility::withoutValues);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class NetlinkAnswerTest {
+class NetlinkResponseTest {
     private static final int PORT = 4711;
     private static final int SEQUENCE = 7;
     private static final int LINK = 16;
@@ -21,7 +21,7 @@ class NetlinkAnswerTest {
     private static final int MULTIPART = 2;
 
     private final NetlinkMessage request = new NetlinkMessage("list links", 18, 0);
-    private final NetlinkAnswer answer = new NetlinkAnswer(List.of(request), SEQUENCE, PORT);
+    private final NetlinkResponse response = new NetlinkResponse(List.of(request), SEQUENCE, PORT);
 
     private static ByteBuffer message(int type, int flags, int sequence, int port, int content) {
         return ByteBuffer.allocate(20)
@@ -38,27 +38,27 @@ class NetlinkAnswerTest {
     @ParameterizedTest(name = "sequence {0} and port {1}: {2} replies")
     @CsvSource({"7, 4711, 1", "6, 4711, 0", "8, 4711, 0", "7, 4712, 0", "7, 0, 0"})
     void acceptsOnlyRepliesToItsRequest(int sequence, int port, int replies) {
-        answer.read(message(LINK, MULTIPART, sequence, port, 1));
-        assertThat(answer.replies()).hasSize(replies);
+        response.read(message(LINK, MULTIPART, sequence, port, 1));
+        assertThat(response.replies()).hasSize(replies);
     }
 
     @Test
     void ignoresFailuresOfEarlierRequests() {
-        answer.read(message(ERROR, 0, SEQUENCE - 1, PORT, -KernelException.EBUSY));
-        assertThatCode(answer::throwFailure).doesNotThrowAnyException();
+        response.read(message(ERROR, 0, SEQUENCE - 1, PORT, -KernelException.EBUSY));
+        assertThatCode(response::throwFailure).doesNotThrowAnyException();
     }
 
     @ParameterizedTest(name = "flags {0}: interrupted {1}")
     @CsvSource({"2, false", "18, true"})
     void recognizesAnInterruptedDump(int flags, boolean isInterrupted) {
-        answer.read(message(DONE, flags, SEQUENCE, PORT, 0));
-        assertThat(answer.isInterrupted()).isEqualTo(isInterrupted);
+        response.read(message(DONE, flags, SEQUENCE, PORT, 0));
+        assertThat(response.isInterrupted()).isEqualTo(isInterrupted);
     }
 
     @Test
     void reportsADumpThatFailsAtItsEnd() {
-        answer.read(message(LINK, MULTIPART, SEQUENCE, PORT, 1));
-        answer.read(message(DONE, MULTIPART, SEQUENCE, PORT, -KernelException.EINVAL));
-        assertThatThrownBy(answer::throwFailure).hasMessage("list links: invalid argument");
+        response.read(message(LINK, MULTIPART, SEQUENCE, PORT, 1));
+        response.read(message(DONE, MULTIPART, SEQUENCE, PORT, -KernelException.EINVAL));
+        assertThatThrownBy(response::throwFailure).hasMessage("list links: invalid argument");
     }
 }

@@ -1,0 +1,58 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Stored;
+import java.util.List;
+
+/// Answers in the words of Docker's daemon, which include the status of its internal gRPC calls.
+public final class Responses {
+    /// Docker's message if there is no leader.
+    public static final Response.Unavailable NO_LEADER = new Response.Unavailable(
+            "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
+                    + " too few managers are online. Make sure more than half of the managers are online.");
+
+    /// Docker's message if a change is too large for one entry of the log.
+    public static final Response TOO_LARGE = new Response.Unavailable(
+            "rpc error: code = Unknown desc = raft: raft message is too large and can't be sent");
+
+    static final Response OUT_OF_SEQUENCE =
+            new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence");
+
+    public static final Response LOSS_OF_QUORUM =
+            precondition("can't remove member from the raft: this would result in a loss of quorum");
+
+    private Responses() {}
+
+    /// The version is set after the commit.
+    static Response done(Id<?> id) {
+        return done(id, 0);
+    }
+
+    static Response done(Id<?> id, long version) {
+        return new Response.Done(id.value(), version, List.of());
+    }
+
+    static Response missing(String kind, Id<?> id) {
+        return new Response.Missing("%s %s not found".formatted(kind, id));
+    }
+
+    static Response invalid(String reason) {
+        return new Response.Refused("rpc error: code = InvalidArgument desc = " + reason);
+    }
+
+    static Response precondition(String reason) {
+        return new Response.Refused("rpc error: code = FailedPrecondition desc = " + reason);
+    }
+
+    static Response exists(String reason) {
+        return new Response.Conflict("rpc error: code = AlreadyExists desc = " + reason);
+    }
+
+    static Response unimplemented(String reason) {
+        return new Response.Unsupported("rpc error: code = Unimplemented desc = " + reason);
+    }
+
+    static boolean isOutOfSequence(Stored<?> object, long version) {
+        return object.meta().version().index() != version;
+    }
+}
