@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 /// Progress is a state that was not seen before, so something that goes round in circles makes none. Something that
 /// only looks busy is given up after an hour. One thread uses one object for one wait.
 public final class ProgressTimeout {
-    private static final Duration LONGEST = Duration.ofHours(1);
-    private static final Duration REMINDER = Duration.ofSeconds(10);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
+    private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
 
     private final Duration standstill;
     private final LongSupplier nanos;
@@ -39,13 +39,13 @@ public final class ProgressTimeout {
         if (seen.add(state)) {
             progressed = now;
         }
-        return now.minus(progressed).compareTo(standstill) > 0 || now.compareTo(LONGEST) > 0;
+        return now.minus(progressed).compareTo(standstill) > 0 || now.compareTo(TOTAL_TIMEOUT) > 0;
     }
 
     /// Whether to say now what is awaited: true once in ten seconds, and not during the first ten.
     public boolean isReminderDue() {
         Duration now = waited();
-        boolean isDue = now.minus(reminded).compareTo(REMINDER) >= 0;
+        boolean isDue = now.minus(reminded).compareTo(REMINDER_INTERVAL) >= 0;
         if (isDue) {
             reminded = now;
         }

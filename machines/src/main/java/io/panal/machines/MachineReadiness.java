@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 
 /// Waits until the daemon in a machine answers docker clients. If it does not, reports the end of its log.
 final class MachineReadiness {
-    private static final Duration STANDSTILL = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
     /// An idle machine needs minutes for so much processor time.
     private static final Duration CPU_STEP = Duration.ofMillis(250);
 
-    private static final Duration ONE_ANSWER = Duration.ofSeconds(2);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int FAILED_STARTS = 3;
     private static final long LONGEST_TAIL = 64 * 1024;
     private static final int TAIL_LINES = 15;
@@ -51,12 +51,12 @@ final class MachineReadiness {
     /// @throws MachineFailure after a minute in which the machine hardly used the processor, or earlier
     ///     if the daemon keeps crashing
     void await(Consumer<String> waiting) throws IOException {
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         while (true) {
             try {
                 // A machine that is slow to start is also slow to shake hands.
-                client.ask(engine, "/_ping", ONE_ANSWER.plus(timeout.waited().dividedBy(10)));
+                client.ask(engine, "/_ping", PING_TIMEOUT.plus(timeout.waited().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
                 var log = log();
@@ -71,7 +71,7 @@ final class MachineReadiness {
             if (timeout.isReminderDue()) {
                 waiting.accept(reminder(machine, timeout));
             }
-            Pause.pause(ASK_AGAIN);
+            Pause.pause(POLL_INTERVAL);
         }
     }
 

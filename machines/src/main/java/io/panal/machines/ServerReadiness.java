@@ -15,22 +15,22 @@ import java.util.function.Consumer;
 
 /// Waits for the daemon of a host that is reached by SSH. If it does not answer, asks the host for the reason.
 record ServerReadiness(Server server) implements MachineHost.Readiness {
-    private static final Duration STANDSTILL = Duration.ofMinutes(2);
-    private static final Duration QUESTION = Duration.ofSeconds(15);
-    private static final Duration ONE_ANSWER = Duration.ofSeconds(5);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Override
     public void await(Consumer<String> waiting) throws IOException {
         var client = DaemonProbe.with(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         var questioned = System.nanoTime();
         var starting = "";
         var isListening = false;
         while (true) {
             try {
-                client.ask(engine, "/_ping", ONE_ANSWER);
+                client.ask(engine, "/_ping", PING_TIMEOUT);
                 return;
             } catch (IOException notYet) {
                 var now = System.nanoTime();
@@ -40,7 +40,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
                 if (timeout.isOver(starting)) {
                     throw silent(notYet, timeout);
                 }
-                if (now - questioned > QUESTION.toNanos()) {
+                if (now - questioned > QUESTION_INTERVAL.toNanos()) {
                     isListening = server.isListening(Machine.ENGINE_PORT);
                     starting = server.starting();
                     questioned = now;
@@ -49,7 +49,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
             if (timeout.isReminderDue()) {
                 waiting.accept(MachineReadiness.reminder(server.machine(), timeout));
             }
-            Pause.pause(ASK_AGAIN);
+            Pause.pause(POLL_INTERVAL);
         }
     }
 

@@ -21,8 +21,8 @@ import java.util.List;
 /// A virtual machine with its own Debian, reached by SSH.
 record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Folder folder) implements MachineHost {
     /// With an emulated processor, Debian takes minutes to start and to stop.
-    private static final Duration BOOT = Duration.ofMinutes(10);
-    private static final Duration ORDERLY = Duration.ofMinutes(2);
+    private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
 
     private MachineIdentity identity() {
         return new MachineIdentity(machine, folder, driver.subnet());
@@ -64,7 +64,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
     @Override
     public Readiness start() throws IOException {
         hardware().start();
-        if (!server().awaitEntry(BOOT, this::isRunning)) {
+        if (!server().awaitEntry(BOOT_TIMEOUT, this::isRunning)) {
             throw new MachineFailure(
                     "the virtual machine at %s cannot be reached by SSH. The end of its kernel's output:%n%s"
                             .formatted(machine.address(), hardware().console()));
@@ -75,7 +75,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
     @Override
     public void stop() throws IOException {
         server().root("the machine cannot be shut down", "systemctl --no-block poweroff");
-        if (!hardware().awaitEnd(ORDERLY)) {
+        if (!hardware().awaitEnd(SHUTDOWN_TIMEOUT)) {
             hardware().kill();
         }
     }

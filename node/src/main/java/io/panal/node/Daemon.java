@@ -237,7 +237,7 @@ public final class Daemon {
             var taskImages = new TaskImages(images, shared);
             Restic.Setup restic = Restic.Setup.standard(options.directories().run());
             var backups = new VolumeBackups(
-                    opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE);
+                    opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
             backups.recover();
             var keeping = new KeptVolumes(volumes, containers, shared, taskImages);
             var usage = new UsageRecorder(opened.containers());

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     private static final System.Logger LOG = System.getLogger(SystemdNotifier.class.getName());
     /// The same time as `TimeoutStartSec` of the package's unit.
-    private static final Duration STANDSTILL = Duration.ofMinutes(3);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(3);
 
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
     /// @param environment the variables, as returned by [System#getenv]
     static SystemdNotifier of(Map<String, String> environment) {
@@ -58,9 +58,9 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
             var timeout = new ProgressTimeout(Duration.ZERO, System::nanoTime);
             try {
                 while (true) {
-                    Thread.sleep(LOOK_AGAIN);
+                    Thread.sleep(POLL_INTERVAL);
                     if (!timeout.isOver(activity())) {
-                        send("EXTEND_TIMEOUT_USEC=" + STANDSTILL.toNanos() / 1000);
+                        send("EXTEND_TIMEOUT_USEC=" + STALL_TIMEOUT.toNanos() / 1000);
                     }
                     LOG.log(Level.INFO, () -> "daemon still starts awaited=\"%s\"".formatted(awaited));
                 }

@@ -26,7 +26,7 @@ final class RehearsedDaemon implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     /// The daemon writes its class cache when it ends.
     private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Path place;
     private final Process process;
@@ -97,7 +97,7 @@ final class RehearsedDaemon implements AutoCloseable {
         Deadline deadline = Deadline.after(timeout);
         boolean holds = condition.getAsBoolean();
         while (!holds && !deadline.isOver()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             holds = condition.getAsBoolean();
         }
         return holds;

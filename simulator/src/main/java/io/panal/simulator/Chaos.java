@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// the cluster must reach the wanted state.
 public final class Chaos {
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
-    private static final Duration LEADERLESS = Duration.ofSeconds(15);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
     private static final int MOST_SERVICES = 5;
     private static final int ATTEMPTS = 10;
     private static final long LONGEST_PAUSE_MILLIS = 6_000;
@@ -125,9 +125,9 @@ public final class Chaos {
         for (String image : List.of("web", "api", "bad", "gone")) {
             swarm.images().forget(image);
         }
-        if (!world.until(() -> swarm.log().leader().isPresent(), LEADERLESS)) {
+        if (!world.until(() -> swarm.log().leader().isPresent(), LEADER_TIMEOUT)) {
             throw new InvariantViolation("without faults managers soon have a leader: not within %s; the log is %s"
-                    .formatted(LEADERLESS, swarm.log()));
+                    .formatted(LEADER_TIMEOUT, swarm.log()));
         }
         world.advance(Duration.ofSeconds(20));
         List<Node> nodes = List.copyOf(swarm.view().nodes().all());

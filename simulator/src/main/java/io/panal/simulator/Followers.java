@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /// The progress of the log's members, as their leader knows it, and the entries that it sends them.
 final class Followers {
-    private static final Duration SEND_AGAIN = Duration.ofMillis(500);
+    private static final Duration RESEND_DELAY = Duration.ofMillis(500);
 
     private final Replicas all;
     private final Replica replica;
@@ -54,7 +54,7 @@ final class Followers {
         Follower other = known.get(member);
         return other != null
                 && other.hasAnswered
-                && other.answered.plus(Voters.SILENCE).isAfter(replica.now());
+                && other.answered.plus(Voters.SILENCE_LIMIT).isAfter(replica.now());
     }
 
     /// The number of entries that a member certainly has.
@@ -106,7 +106,7 @@ final class Followers {
                                         () -> reply.accept(
                                                 called.take(replica.id().node(), sent))),
                         response -> answered(to, sent.term(), response),
-                        _ -> replica.later(SEND_AGAIN, () -> {
+                        _ -> replica.later(RESEND_DELAY, () -> {
                             if (replica.leads(sent.term())) {
                                 of(to).isAsked = false;
                                 send(to, true);

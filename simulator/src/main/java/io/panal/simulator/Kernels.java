@@ -12,9 +12,9 @@ import java.util.TreeMap;
 /// while they have power and a network, whatever their daemon does.
 final class Kernels {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Duration QUIET = Duration.ofMillis(2_500);
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(2_500);
     /// After this silence the manager closes the connection.
-    private static final Duration GIVEN_UP = Duration.ofSeconds(15);
+    private static final Duration CLOSE_AFTER = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
     private final SimulatedManagerRole manager;
@@ -30,9 +30,10 @@ final class Kernels {
         swarm.machines().stream()
                 .filter(machine -> !machine.equals(manager.machine()))
                 .forEach(machine -> ask(machine, now));
-        answered.values().removeIf(at -> at.plus(GIVEN_UP).isBefore(now));
+        answered.values().removeIf(at -> at.plus(CLOSE_AFTER).isBefore(now));
         if (manager.isLeading()
-                && answered.values().stream().anyMatch(at -> !at.plus(QUIET).isAfter(now))) {
+                && answered.values().stream()
+                        .anyMatch(at -> !at.plus(QUIET_PERIOD).isAfter(now))) {
             Map<Id<Node>, Duration> ago = new TreeMap<>();
             answered.forEach((node, at) -> ago.put(node, Duration.between(at, now)));
             manager.hear(new ManagerEvent.KernelsAnswered(ago));

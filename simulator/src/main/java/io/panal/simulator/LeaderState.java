@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /// A manager's work as leader of the log: it writes entries, and commits those that a majority has.
 final class LeaderState {
     private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
-    private static final Duration ROLL_CALL = Duration.ofSeconds(4);
+    private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
     private final Replicas all;
     private final Replica replica;
@@ -209,7 +209,7 @@ final class LeaderState {
         switch (order) {
             case ManagerEffect.CallRoll(List<Id<Node>> members) -> {
                 confirm(_ -> {});
-                callRoll(members, replica.copy().length(), replica.now().plus(ROLL_CALL));
+                callRoll(members, replica.copy().length(), replica.now().plus(ROLL_CALL_TIMEOUT));
             }
             case ManagerEffect.AddMember add ->
                 replacement.make(MembershipChange.adding(MemberId.parse(add.member())), ended);

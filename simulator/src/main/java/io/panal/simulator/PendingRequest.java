@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /// One [LeaderRequest] of a simulated manager, from the question to the answer.
 final class PendingRequest {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final SimulatedSwarm swarm;
     private final World world;
@@ -63,7 +63,8 @@ final class PendingRequest {
         } else if (ofStep == step && by.machine().isInLife(life)) {
             Duration left = Duration.between(world.now(), until);
             world.after(
-                    left.compareTo(LOOK_AGAIN) < 0 ? left : LOOK_AGAIN, () -> await(ofStep, condition, until, event));
+                    left.compareTo(POLL_INTERVAL) < 0 ? left : POLL_INTERVAL,
+                    () -> await(ofStep, condition, until, event));
         }
     }
 

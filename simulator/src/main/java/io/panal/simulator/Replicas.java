@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /// A log of which each manager has its own copy. Leaders are elected by votes, and the classes around the real log
 /// run here too.
 final class Replicas extends Log {
-    private static final Duration SOON = Duration.ofMillis(1);
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
     private final World world;
     private final SimulatedNetwork network;
@@ -142,7 +142,7 @@ final class Replicas extends Log {
 
     @Override
     void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order) {
-        of(leader).later(SOON, () -> of(leader).leaderState().change(order));
+        of(leader).later(SHORTEST_DELAY, () -> of(leader).leaderState().change(order));
     }
 
     @Override

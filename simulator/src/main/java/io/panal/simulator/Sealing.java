@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// How a simulated manager encrypts its log: its keys, the snapshots that replace entries, and, while it leads, the
 /// steps of [KeyRotation].
 final class Sealing {
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /// Much less than in the daemon, so that many members get a snapshot.
     private static final int SNAPSHOT_ENTRIES = 60;
 
@@ -118,7 +118,7 @@ final class Sealing {
         } else if (applied - snapshot.length() >= SNAPSHOT_ENTRIES) {
             take(applied, batches, applied - KEPT_FOR_SLOW_FOLLOWERS);
         }
-        if (!looked.plus(LOOK).isAfter(replica.now())) {
+        if (!looked.plus(POLL_INTERVAL).isAfter(replica.now())) {
             looked = replica.now();
             rotate();
         }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
 final class SimulatedAgent {
     private static final Duration FIRST_BEAT = Duration.ofSeconds(5);
-    private static final Duration SOON = Duration.ofMillis(1);
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
 
     private final World world;
     private final SimulatedNetwork network;
@@ -234,6 +234,6 @@ final class SimulatedAgent {
 
     private Duration delayTo(Instant at) {
         Duration left = Duration.between(machine.clock(), at);
-        return left.compareTo(SOON) < 0 ? SOON : left;
+        return left.compareTo(SHORTEST_DELAY) < 0 ? SHORTEST_DELAY : left;
     }
 }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /// Decides when a simulated manager stands for election: when [Candidacy] says so, or after the log's own timeout.
 final class SimulatedCandidate {
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration NO_ANSWER = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(300);
     private static final Duration GREETS_AFTER = Duration.ofMillis(1_500);
 
     private final Replicas all;
@@ -72,7 +72,7 @@ final class SimulatedCandidate {
     void look(boolean isOver) {
         if (isOver) {
             stand(false);
-        } else if (!looked.plus(LOOK).isAfter(world.now())) {
+        } else if (!looked.plus(POLL_INTERVAL).isAfter(world.now())) {
             looked = world.now();
             replica.manager().observe();
             hear(seen());
@@ -156,7 +156,8 @@ final class SimulatedCandidate {
                 ? Candidacy.Response.SILENT
                 : all.of(node).orElseThrow().isOpen() ? Candidacy.Response.LISTENS : Candidacy.Response.REFUSES;
         replica.later(
-                isCarried ? all.network().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, response)));
+                isCarried ? all.network().delay() : RESPONSE_TIMEOUT,
+                () -> hear(new Candidacy.LeaderProbed(node, response)));
     }
 
     /// @param certain whether to request votes at once

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /// A machine's part as a manager: its copy of the state, and the leader's work while it leads.
 final class SimulatedManagerRole {
-    private static final Duration SOON = Duration.ofMillis(1);
+    private static final Duration SHORTEST_DELAY = Duration.ofMillis(1);
     private static final int CONSENSUS_PORT = 2377;
 
     private final World world;
@@ -172,7 +172,7 @@ final class SimulatedManagerRole {
     }
 
     private Duration delayTo(Instant at) {
-        Instant earliest = machine.clock().plus(SOON);
+        Instant earliest = machine.clock().plus(SHORTEST_DELAY);
         return Duration.between(machine.clock(), at.isAfter(earliest) ? at : earliest);
     }
 

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 
 /// A machine's membership: its certificate and files, and the steps of [NodeReconciler] on them.
 final class SimulatedMember {
-    private static final Duration WHILE_WAITING = Duration.ofMillis(500);
-    private static final Duration WHILE_SETTLED = Duration.ofSeconds(5);
+    private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(5);
 
     private final Replicas all;
     private final World world;
@@ -168,7 +168,7 @@ final class SimulatedMember {
                 Intent.NONE, Optional.of(facts), pauses.resting(orders, world.now()), machine.clock());
         agent.report(facts.disk().log(), facts.member() == Member.CLOSED ? "" : manager.managerAddress());
         if (!(next instanceof Step step)) {
-            lookAfter(next == Wait.NOTHING && agent.link().isPresent() ? WHILE_SETTLED : WHILE_WAITING);
+            lookAfter(next == Wait.NOTHING && agent.link().isPresent() ? SETTLED_INTERVAL : WAITING_INTERVAL);
             return;
         }
         perform(step, isDone -> {

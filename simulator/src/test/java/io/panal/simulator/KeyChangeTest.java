@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /// A new unlock key requires a new data key, and everything encrypted with the old one disappears from every
 /// manager's disk.
 class KeyChangeTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SHORTEST_DELAY = Duration.ofSeconds(10);
 
     private final World world = new World(3);
     private final SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
@@ -25,7 +25,7 @@ class KeyChangeTest {
     }
 
     private boolean isSettledSoon() {
-        return world.until(() -> swarm.log().open().isEmpty(), SOON);
+        return world.until(() -> swarm.log().open().isEmpty(), SHORTEST_DELAY);
     }
 
     @Test

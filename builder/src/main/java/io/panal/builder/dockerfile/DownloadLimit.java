@@ -9,11 +9,11 @@ import java.time.Duration;
 /// Limits the size and duration of one download of a build, because a server could send without end.
 final class DownloadLimit {
     /// The longest time without new bytes.
-    static final Duration SILENCE = Duration.ofMinutes(1);
+    static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
 
     private static final long MOST_BYTES = 20L << 30;
     private static final long LEAST_FREE_BYTES = 1L << 30;
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofHours(1);
 
     private final String address;
     private final long mostBytes;
@@ -29,7 +29,7 @@ final class DownloadLimit {
 
     /// The default limits; the time starts now.
     static DownloadLimit of(String address) {
-        return new DownloadLimit(address, MOST_BYTES, LONGEST);
+        return new DownloadLimit(address, MOST_BYTES, TIMEOUT);
     }
 
     /// @param bytes number of bytes so far

@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /// Downloads files for `ADD`, and contexts.
 final class Downloads {
-    private static final Duration LONGEST_CONNECTING = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
     private static final int MOST_REDIRECTS = 10;
     private static final int FIRST_REDIRECT = 300;
     private static final int FIRST_ERROR = 400;
@@ -54,7 +54,7 @@ final class Downloads {
         }
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
-        try (var client = new WebClient(Outside.ofProcess(), LONGEST_CONNECTING)) {
+        try (var client = new WebClient(Outside.ofProcess(), CONNECT_TIMEOUT)) {
             HttpResponse<InputStream> response = follow(client, uri, !checksum.isEmpty());
             try (InputStream body = response.body()) {
                 if (response.statusCode() >= FIRST_ERROR) {
@@ -88,9 +88,11 @@ final class Downloads {
         URI uri = first;
         for (int hop = 0; ; hop++) {
             HttpResponse<InputStream> response = client.send(
-                    HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
+                    HttpRequest.newBuilder(uri)
+                            .timeout(DownloadLimit.SILENCE_LIMIT)
+                            .build(),
                     WebClient.Trust.SYSTEM,
-                    _ -> new TimedBody(DownloadLimit.SILENCE),
+                    _ -> new TimedBody(DownloadLimit.SILENCE_LIMIT),
                     () -> false);
             Optional<URI> next = WebClient.redirect(response)
                     .map(uri::resolve)

@@ -177,7 +177,7 @@ final class Repositories {
                     "-c",
                     "http.lowSpeedLimit=1",
                     "-c",
-                    "http.lowSpeedTime=" + DownloadLimit.SILENCE.toSeconds()));
+                    "http.lowSpeedTime=" + DownloadLimit.SILENCE_LIMIT.toSeconds()));
             command.addAll(List.of(words));
             Path printed = place.resolve("printed");
             Path complaints = place.resolve("complaints");

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /// `node rebalance`: spreads the tasks of replicated services over the nodes again.
 final class NodeRebalance implements Subcommand.Action {
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node rebalance",
             "[OPTIONS] [SERVICE...]",
@@ -112,7 +112,7 @@ final class NodeRebalance implements Subcommand.Action {
                 return now;
             }
             try {
-                session.pause(POLL);
+                session.pause(POLL_INTERVAL);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw CommandFailure.because("interrupted; the tasks continue to move");

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
 public final class Rollout {
-    private static final Duration MONITOR = Duration.ofSeconds(5);
-    private static final Duration WITHOUT_ANSWER = Duration.ofSeconds(60);
+    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
     private static final int MOST_LINES = 20;
     private static final int LONGEST_ERROR = 75;
     private static final int CRASH_LOOP = 3;
@@ -117,7 +117,7 @@ public final class Rollout {
             answered = session.elapsed();
         } catch (IOException failure) {
             boolean passes = FailureKind.of(failure) == FailureKind.NOBODY_THERE
-                    && session.elapsed().minus(answered).compareTo(WITHOUT_ANSWER) < 0;
+                    && session.elapsed().minus(answered).compareTo(RESPONSE_TIMEOUT) < 0;
             if (passes) {
                 return false;
             }
@@ -257,7 +257,7 @@ public final class Rollout {
             return true;
         }
         long monitor = service.number("Spec.UpdateConfig.Monitor");
-        Duration period = monitor == 0 ? MONITOR : Duration.ofNanos(monitor);
+        Duration period = monitor == 0 ? MONITOR_PERIOD : Duration.ofNanos(monitor);
         Duration since = doneSince.computeIfAbsent(name, _ -> session.elapsed());
         return !isUpdating(service) && session.elapsed().minus(since).compareTo(period) >= 0;
     }

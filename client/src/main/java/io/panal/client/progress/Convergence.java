@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Watches a service until its tasks match its spec and have been stable for the monitoring period.
 public final class Convergence {
-    private static final Duration MONITOR = Duration.ofSeconds(5);
+    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
 
     private final ClientSession session;
     private final EngineClient engine;
@@ -24,7 +24,7 @@ public final class Convergence {
     private @Nullable Duration convergedAt;
     private boolean converged;
     private boolean rollback;
-    private Duration monitor = MONITOR;
+    private Duration monitor = MONITOR_PERIOD;
     private String lastWord = "";
 
     private Convergence(ClientSession session, Display display, String service) throws CommandFailure {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <F> effects that the actor returns
 public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
-    private static final Duration IDLE = Duration.ofHours(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
     /// An event that takes longer, with its time in the mailbox, is a problem of the node.
     private static final Duration TURN = Duration.ofSeconds(3);
 
@@ -190,8 +190,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private @Nullable Letter<E> next() throws InterruptedException {
         Duration wait = actor.wakeAt()
                 .map(clock::until)
-                .filter(left -> left.compareTo(IDLE) < 0)
-                .orElse(IDLE);
+                .filter(left -> left.compareTo(IDLE_TIMEOUT) < 0)
+                .orElse(IDLE_TIMEOUT);
         return wait.isPositive() ? mailbox.poll(wait.toNanos(), TimeUnit.NANOSECONDS) : mailbox.poll();
     }
 

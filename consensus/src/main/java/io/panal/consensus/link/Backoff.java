@@ -6,19 +6,19 @@ import java.time.Duration;
 ///
 /// A session that ends at once counts as a failure too, for example that of a removed node.
 final class Backoff {
-    private static final Duration SHORTEST = Duration.ofMillis(100);
-    private static final Duration LONGEST = Duration.ofSeconds(3);
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
-    private Duration pause = SHORTEST;
+    private Duration pause = SHORTEST_PAUSE;
 
     /// @param lasted how long the session was open; zero if it was refused
     /// @return 0.1 to 3 s
     Duration after(Duration lasted) {
         Duration twice = pause.multipliedBy(2);
-        if (lasted.compareTo(LONGEST) > 0) {
-            pause = SHORTEST;
+        if (lasted.compareTo(LONGEST_PAUSE) > 0) {
+            pause = SHORTEST_PAUSE;
         } else {
-            pause = twice.compareTo(LONGEST) > 0 ? LONGEST : twice;
+            pause = twice.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : twice;
         }
         return pause;
     }

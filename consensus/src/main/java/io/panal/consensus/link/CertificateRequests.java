@@ -21,7 +21,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// Requests a node's certificates: the first one with a join token, later ones with the present certificate.
 public final class CertificateRequests {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
-    private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     private CertificateRequests() {}
 
@@ -145,7 +145,7 @@ public final class CertificateRequests {
                 }
                 address = manager;
             }
-            Thread.sleep(RETRY);
+            Thread.sleep(RETRY_DELAY);
         } while (!deadline.isOver());
         return new Joined.Unanswered(description, isPortClosed);
     }

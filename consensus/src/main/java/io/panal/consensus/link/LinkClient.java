@@ -98,8 +98,8 @@ final class LinkClient {
                     .proxyDetector(_ -> null)
                     .disableRetry()
                     .maxInboundMessageSize(LinkProtocol.MESSAGE_BYTES_MAX)
-                    .keepAliveTime(LinkProtocol.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-                    .keepAliveTimeout(LinkProtocol.KEEP_ALIVE_ANSWER.toSeconds(), TimeUnit.SECONDS)
+                    .keepAliveTime(LinkProtocol.KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)
+                    .keepAliveTimeout(LinkProtocol.KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .build();
         } catch (IOException e) {
             throw new IllegalStateException("TLS cannot be set up", e);

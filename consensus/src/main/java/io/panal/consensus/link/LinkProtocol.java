@@ -40,8 +40,8 @@ final class LinkProtocol {
     static final String ANNOUNCE = "Announce";
 
     static final int MESSAGE_BYTES_MAX = 64 << 20;
-    static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
-    static final Duration KEEP_ALIVE_ANSWER = Duration.ofSeconds(5);
+    static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
+    static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
     /// Ends the manager's side of a stream.
     static final byte[] END = {1};

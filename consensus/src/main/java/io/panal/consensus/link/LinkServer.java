@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Uses the copy of gRPC that Ratis contains under its own package names, because Ratis opens the port; the protocol
 /// is plain gRPC.
 public final class LinkServer implements PortServices, AutoCloseable {
-    private static final Duration STRANGERS_THREAD_RESTS = Duration.ofSeconds(10);
+    private static final Duration STRANGERS_IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private final LinkCalls calls;
     private final Sessions sessions;
@@ -54,7 +54,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         var pool = new ThreadPoolExecutor(
                 1,
                 1,
-                STRANGERS_THREAD_RESTS.toSeconds(),
+                STRANGERS_IDLE_TIMEOUT.toSeconds(),
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("link-strangers").factory());
@@ -79,10 +79,10 @@ public final class LinkServer implements PortServices, AutoCloseable {
 
     @Override
     public void addTo(NettyServerBuilder builder) {
-        builder.permitKeepAliveTime(LinkProtocol.KEEP_ALIVE.toSeconds() / 2, TimeUnit.SECONDS);
+        builder.permitKeepAliveTime(LinkProtocol.KEEP_ALIVE_INTERVAL.toSeconds() / 2, TimeUnit.SECONDS);
         builder.permitKeepAliveWithoutCalls(true);
-        builder.keepAliveTime(LinkProtocol.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS);
-        builder.keepAliveTimeout(LinkProtocol.KEEP_ALIVE_ANSWER.toSeconds(), TimeUnit.SECONDS);
+        builder.keepAliveTime(LinkProtocol.KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        builder.keepAliveTimeout(LinkProtocol.KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         connections.addTo(builder);
         // A few compressed KB could become megabytes in memory, and our clients do not compress.
         builder.decompressorRegistry(DecompressorRegistry.emptyInstance());

@@ -30,9 +30,9 @@ public final class ManagerLinks implements AutoCloseable {
     /// Less than the joining node waits, so that it still learns who leads.
     private static final Duration RELAY_LIMIT = Duration.ofSeconds(7);
 
-    private static final Duration CONNECT_LOOK = Duration.ofMillis(300);
-    private static final Duration UNREACHED = Duration.ofMillis(50);
-    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration CONNECT_POLL_INTERVAL = Duration.ofMillis(300);
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration ANNOUNCE_RETRY_MAX = Duration.ofSeconds(30);
 
     private final Identity identity;
@@ -56,7 +56,8 @@ public final class ManagerLinks implements AutoCloseable {
     public Optional<byte[]> forward(String leader, byte[] request, Duration limit)
             throws IOException, InterruptedException {
         ManagedChannel channel = channel(leader);
-        switch (LinkClient.connected(channel, limit.compareTo(CONNECT_LOOK) < 0 ? limit : CONNECT_LOOK)) {
+        switch (LinkClient.connected(
+                channel, limit.compareTo(CONNECT_POLL_INTERVAL) < 0 ? limit : CONNECT_POLL_INTERVAL)) {
             case YES -> {}
             // The leader may have changed.
             case NOT_YET -> {
@@ -64,7 +65,7 @@ public final class ManagerLinks implements AutoCloseable {
             }
             case NO -> {
                 drop(leader, channel);
-                Thread.sleep(UNREACHED);
+                Thread.sleep(RECONNECT_DELAY);
                 return Optional.empty();
             }
         }
@@ -167,7 +168,7 @@ public final class ManagerLinks implements AutoCloseable {
                 description = String.valueOf(e.getMessage());
                 address = manager;
             }
-            Thread.sleep(RETRY);
+            Thread.sleep(RETRY_DELAY);
         } while (!end.isOver());
         throw new IOException(description);
     }
@@ -189,7 +190,7 @@ public final class ManagerLinks implements AutoCloseable {
     public void announce(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("announce").start(() -> {
             Set<String> told = new TreeSet<>();
-            Duration pause = RETRY;
+            Duration pause = RETRY_DELAY;
             while (!closed && !consensus.isClosed() && !announced(consensus, told, generations)) {
                 try {
                     Thread.sleep(pause);

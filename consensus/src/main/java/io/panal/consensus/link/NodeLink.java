@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// the session ends.
 public final class NodeLink implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeLink.class.getName());
-    private static final Duration UNRESPONSIVE = Duration.ofSeconds(5);
-    private static final Duration NO_MANAGER = Duration.ofMillis(500);
+    private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(5);
+    private static final Duration NO_MANAGER_PAUSE = Duration.ofMillis(500);
     private static final int REDIRECTIONS_MAX = 3;
 
     /// How long a cancelled stream may still read its last messages, which the cancellation can overtake.
-    private static final Duration LAST_MESSAGES = Duration.ofSeconds(2);
+    private static final Duration CANCEL_GRACE = Duration.ofSeconds(2);
 
     private final Identity identity;
     private final Supplier<List<String>> managers;
@@ -127,7 +127,7 @@ public final class NodeLink implements AutoCloseable {
             Duration lasted = Duration.ZERO;
             Optional<String> next = any();
             if (next.isEmpty()) {
-                LockSupport.parkNanos(NO_MANAGER.toNanos());
+                LockSupport.parkNanos(NO_MANAGER_PAUSE.toNanos());
                 continue;
             }
             for (int jump = 0; jump < REDIRECTIONS_MAX && next.isPresent() && !closed; jump++) {
@@ -211,7 +211,7 @@ public final class NodeLink implements AutoCloseable {
         session = null;
         unresponsive.remove(address);
         if (isLost || !(connected || elsewhere.isPresent())) {
-            unresponsive.put(address, Deadline.after(UNRESPONSIVE));
+            unresponsive.put(address, Deadline.after(AVOIDANCE_PERIOD));
         }
         served = connected ? address : "";
         if (connected) {
@@ -254,7 +254,7 @@ public final class NodeLink implements AutoCloseable {
 
     private void cancel(String number) {
         try {
-            Thread.sleep(LAST_MESSAGES);
+            Thread.sleep(CANCEL_GRACE);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -64,7 +64,7 @@ final class MemberList {
         for (RaftProtos.ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
             String name = follower.getId().getId().toStringUtf8();
             isSettled &= names.contains(name);
-            if (follower.getLastRpcElapsedTimeMs() < Voters.SILENCE.toMillis()) {
+            if (follower.getLastRpcElapsedTimeMs() < Voters.SILENCE_LIMIT.toMillis()) {
                 answering.add(node(name));
             }
         }

@@ -32,7 +32,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
     private static final String ENTRIES = "appendEntries";
-    private static final Duration HANDSHAKE = Duration.ofSeconds(10);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
     /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
     interface Callers {
@@ -62,7 +62,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         builder.protocolNegotiator(new PortGuard(new QuickKeys(EngineTls.server(identity))));
-        builder.handshakeTimeout(HANDSHAKE.toSeconds(), TimeUnit.SECONDS);
+        builder.handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         builder.intercept(this);
         services.addTo(builder);
         return builder;

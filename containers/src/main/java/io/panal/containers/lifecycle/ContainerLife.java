@@ -40,12 +40,12 @@ import java.util.stream.Stream;
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
     /// A grace period this long counts as none; the longest that a client can send overflow a time.
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration LONGEST_GRACE = Duration.ofDays(36_500);
 
     private static final Duration FIRST_DELAY = Duration.ofMillis(100);
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
     /// After a run of this length the delays of restarts begin anew.
-    private static final Duration STEADY = Duration.ofSeconds(10);
+    private static final Duration STABLE_RUN = Duration.ofSeconds(10);
 
     private static final String UNFINISHED = "the daemon ended while it started the container";
     private static final Outcome DONE = new Done(true);
@@ -205,7 +205,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
         if (signal == Signals.KILL) {
             giveUpAt = earlier(giveUpAt, now.plus(KILL_TIMEOUT));
-        } else if (!grace.isNegative() && grace.compareTo(FOR_EVER) < 0) {
+        } else if (!grace.isNegative() && grace.compareTo(LONGEST_GRACE) < 0) {
             killAt = earlier(killAt, now.plus(grace));
         }
         effects.add(new LifeEffect.Signal(signal, true));
@@ -233,7 +233,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private void ended(Running running, LifeEvent.End end, Instant now) {
-        if (Duration.between(running.startedAt(), end.at()).compareTo(STEADY) >= 0) {
+        if (Duration.between(running.startedAt(), end.at()).compareTo(STABLE_RUN) >= 0) {
             delay = Duration.ZERO;
         }
         var exited = new Exited(

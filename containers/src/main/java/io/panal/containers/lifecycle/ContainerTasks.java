@@ -36,7 +36,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ContainerTasks {
     private static final System.Logger LOG = System.getLogger(ContainerTasks.class.getName());
     private static final int DELETE_ATTEMPTS = 10;
-    private static final Duration DELETE_AGAIN = Duration.ofMillis(100);
+    private static final Duration DELETE_RETRY_DELAY = Duration.ofMillis(100);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -195,7 +195,7 @@ final class ContainerTasks {
                 if (refused.reason() == Reason.INVALID || attempt == DELETE_ATTEMPTS) {
                     throw refused;
                 }
-                LockSupport.parkNanos(DELETE_AGAIN.toNanos());
+                LockSupport.parkNanos(DELETE_RETRY_DELAY.toNanos());
             }
         }
     }

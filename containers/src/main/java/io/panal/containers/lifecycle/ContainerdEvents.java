@@ -19,7 +19,7 @@ import java.util.UUID;
 final class ContainerdEvents implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdEvents.class.getName());
     private static final String HERE = "/panal/here";
-    private static final long LOOK_AGAIN_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     /// Handles the events, on the feed's thread.
     interface Heard {
@@ -65,7 +65,7 @@ final class ContainerdEvents implements AutoCloseable {
     private void awaitResponse() {
         while (!closing && !containerd.isAnswering()) {
             try {
-                Thread.sleep(LOOK_AGAIN_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             } catch (InterruptedException _) {
                 return;
             }
@@ -102,7 +102,7 @@ final class ContainerdEvents implements AutoCloseable {
         try {
             while (!closing && !reached.equals(token)) {
                 var _ = containerd.events().publish(request);
-                Thread.sleep(LOOK_AGAIN_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
         } catch (StatusRuntimeException broken) {
             LOG.log(Level.DEBUG, "cannot publish event to containerd", broken);

@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Executions {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final System.Logger LOG = System.getLogger(Executions.class.getName());
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -76,7 +76,7 @@ final class Executions {
     /// No event tells of a process that ends while containerd restarts, or whose shim is killed.
     private void watch(Execution execution) {
         try {
-            while (execution.await(LOOK_AGAIN).isEmpty()) {
+            while (execution.await(POLL_INTERVAL).isEmpty()) {
                 OptionalInt code = execution.unreportedCode();
                 if (code.isPresent()) {
                     exited(execution.id(), code.getAsInt());

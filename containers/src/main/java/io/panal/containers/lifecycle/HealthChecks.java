@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 final class HealthChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HealthChecks.class.getName());
     private static final int LONGEST_OUTPUT = 4096;
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final TrackedContainers tracked;
     private final Executions executions;
@@ -192,7 +192,7 @@ final class HealthChecks implements AutoCloseable {
             OptionalInt code = execution.await(plan.effectiveTimeout());
             if (code.isEmpty()) {
                 execution.kill(Signals.KILL);
-                boolean _ = reader.join(LAST_WORDS);
+                boolean _ = reader.join(DRAIN_TIMEOUT);
                 String said = printed.text().isEmpty() ? "" : ": " + printed.text();
                 return new Health.Probe(
                         start,
@@ -201,7 +201,7 @@ final class HealthChecks implements AutoCloseable {
                         "Health check exceeded timeout (%s)%s".formatted(inWords(plan.effectiveTimeout()), said));
             }
             // A child of the command may keep its output open, so this wait is limited.
-            boolean _ = reader.join(LAST_WORDS);
+            boolean _ = reader.join(DRAIN_TIMEOUT);
             return new Health.Probe(start, Instant.now(), code.getAsInt(), printed.text());
         } catch (IOException failed) {
             return new Health.Probe(start, Instant.now(), -1, String.valueOf(failed.getMessage()));

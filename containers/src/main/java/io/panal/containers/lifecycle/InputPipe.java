@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class InputPipe extends BlockOutput {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int BULK_PIPE_BYTES = 1 << 20;
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     /// Closes the process's end of the pipe, after the process has read everything.
@@ -110,7 +110,7 @@ final class InputPipe extends BlockOutput {
             }
             Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
             while (!ended && NamedPipes.unread(descriptor) > 0 && !deadline.isOver()) {
-                boolean _ = writable.tryAcquire(LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = writable.tryAcquire(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             }
             release();
             if (!ended) {

@@ -31,9 +31,9 @@ public final class RuntimeWatch {
 
     private static final int RESPONSE_SECONDS = 3;
     /// The exit code is lost with the shim, so one that is only slow gets this time.
-    private static final Duration BEFORE_KILL = Duration.ofSeconds(12);
+    private static final Duration KILL_DELAY = Duration.ofSeconds(12);
 
-    private static final Duration REMEMBERED = Duration.ofSeconds(15);
+    private static final Duration RETENTION = Duration.ofSeconds(15);
 
     private final Containerd containerd;
     private final TrackedContainers tracked;
@@ -125,7 +125,7 @@ public final class RuntimeWatch {
                 .filter(parent ->
                         OrphanedShims.container(parent, containerd.socket()).isPresent());
         boolean isOverdue =
-                silent.computeIfAbsent(container.id(), _ -> Stopwatch.started()).hasReached(BEFORE_KILL);
+                silent.computeIfAbsent(container.id(), _ -> Stopwatch.started()).hasReached(KILL_DELAY);
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
@@ -133,7 +133,7 @@ public final class RuntimeWatch {
                     container,
                     "the shim of container %s hung after the container had ended",
                     "none is needed: the daemon has killed the shim");
-            killed.put(ended, Deadline.after(REMEMBERED));
+            killed.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return about(

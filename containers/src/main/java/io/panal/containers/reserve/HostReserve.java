@@ -25,7 +25,7 @@ public final class HostReserve {
     /// A container's start needs about so many, for runc and its threads.
     private static final long PROCESSES_OF_START = 20;
 
-    private static final Duration KILLS_REMEMBERED = Duration.ofMinutes(10);
+    private static final Duration KILL_RETENTION = Duration.ofMinutes(10);
 
     private final CgroupShares groups;
     private final String parent;
@@ -122,7 +122,7 @@ public final class HostReserve {
             Kills tally = Optional.ofNullable(kills.get(tenant.group()))
                     .filter(known -> known.count() == count)
                     .orElseGet(() -> new Kills(
-                            count, Deadline.after(count > 0 && before >= 0 ? KILLS_REMEMBERED : Duration.ZERO)));
+                            count, Deadline.after(count > 0 && before >= 0 ? KILL_RETENTION : Duration.ZERO)));
             next.put(tenant.group(), tally);
             if (tally.forgotten().isOver()) {
                 continue;

@@ -35,9 +35,9 @@ public final class ContainerdProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdProcess.class.getName());
     private static final Set<String> OF_SYSTEMD =
             Set.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID", "WATCHDOG_USEC");
-    private static final Duration STANDSTILL = Duration.ofSeconds(30);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
     private static final Duration PAUSE_BETWEEN_STARTS = Duration.ofSeconds(1);
     private static final String DATABASE_PLUGIN = "io.containerd.metadata.v1.bolt";
     private static final Pattern DATABASE_FAILURE =
@@ -193,7 +193,7 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     private void awaitReady() throws IOException {
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive()) {
                 throw new IOException("containerd ended while it started; see " + state.resolve("containerd.log"));
@@ -208,7 +208,7 @@ public final class ContainerdProcess implements AutoCloseable {
                         () -> "waiting for containerd to answer pid=%d seconds=%d"
                                 .formatted(process.pid(), timeout.waited().toSeconds()));
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 

@@ -39,7 +39,7 @@ public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     private static final String LEASE = "panal-import-";
     private static final int PIECE_BYTES = 1 << 18;
-    private static final Duration LONGEST = Duration.ofHours(24);
+    private static final Duration LEASE_VALIDITY = Duration.ofHours(24);
 
     private final Containerd containerd;
     private final ImageStore store;
@@ -53,7 +53,8 @@ public final class ImageImport implements AutoCloseable {
         var request = CreateRequest.newBuilder()
                 .setId(lease)
                 .putLabels(
-                        "containerd.io/gc.expire", Instant.now().plus(LONGEST).toString())
+                        "containerd.io/gc.expire",
+                        Instant.now().plus(LEASE_VALIDITY).toString())
                 .build();
         var _ = Containerd.call(() -> containerd.leases().create(request));
     }

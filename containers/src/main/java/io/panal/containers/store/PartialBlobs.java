@@ -18,7 +18,7 @@ final class PartialBlobs {
     /// Prefix of files whose digest is not known, so that nobody can continue them.
     private static final String UNKNOWN = "layer-";
 
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
 
     private final Path directory;
     private final Set<Path> inUse = new HashSet<>();
@@ -26,7 +26,7 @@ final class PartialBlobs {
     /// Deletes the files that nobody can continue, or has continued within a day.
     PartialBlobs(Path directory) throws IOException {
         this.directory = directory;
-        Instant oldest = Instant.now().minus(KEPT);
+        Instant oldest = Instant.now().minus(RETENTION);
         for (Path file : files()) {
             if (!canBeContinued(file)
                     || Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {

@@ -21,8 +21,8 @@ public final class ShimGroups {
 
     private static final int SIZE = 8;
     private static final int RECENT_MAX = 500;
-    private static final Duration EXIT = Duration.ofSeconds(2);
-    private static final Duration SLOW = Duration.ofSeconds(3);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
 
     private final Group[] open = {new Group(), new Group()};
 
@@ -39,7 +39,7 @@ public final class ShimGroups {
         final Set<String> members = new HashSet<>();
         int given;
         volatile int shim;
-        volatile Deadline call = Deadline.after(SLOW);
+        volatile Deadline call = Deadline.after(CALL_LIMIT);
 
         Optional<ProcessStatus> process() {
             return ProcessStatus.of(shim).filter(status -> !status.hasEnded());
@@ -84,7 +84,7 @@ public final class ShimGroups {
     public void leave(String name, String container, Call<?> delete) throws IOException {
         var _ = alone(name, delete, (group, _) -> {
             if (group.members.remove(container) && group.members.isEmpty()) {
-                for (Deadline end = Deadline.after(EXIT);
+                for (Deadline end = Deadline.after(EXIT_TIMEOUT);
                         !end.isOver() && group.process().isPresent(); ) {
                     LockSupport.parkNanos(1_000_000);
                 }
@@ -100,7 +100,7 @@ public final class ShimGroups {
         Group group = found.get();
         group.lock.lock();
         try {
-            group.call = Deadline.after(SLOW);
+            group.call = Deadline.after(CALL_LIMIT);
             T result = call.run();
             then.accept(group, result);
             return result;

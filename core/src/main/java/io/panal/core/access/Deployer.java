@@ -50,7 +50,7 @@ public record Deployer(User user, View view) {
                 .formatted(user.name(), Printable.line(what, 300), Printable.line(option, 300));
     }
 
-    private Optional<String> ofStack(String stack) {
+    private Optional<String> refusalOfStack(String stack) {
         if (user.rights().deploys(stack)) {
             return Optional.empty();
         }
@@ -63,18 +63,18 @@ public record Deployer(User user, View view) {
 
     /// Changing, removing or entering an object as it is. A new image under an administrator's bind mount would
     /// be root.
-    public Optional<String> ofUse(Stored<?> object) {
+    public Optional<String> refusalToUse(Stored<?> object) {
         String stack = Stacks.of(object, view);
         var rights = new ServiceRights(this, view, stack);
-        return ofStack(stack).or(() -> switch (object) {
+        return refusalOfStack(stack).or(() -> switch (object) {
             case Service service ->
                 rights.refusal(service.spec())
                         .map(reason -> "service %s already has more than this user may give it: %s"
                                 .formatted(service.spec().name(), reason));
-            case Task task -> ofTask(task, rights);
+            case Task task -> refusalOfTask(task, rights);
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
-                        .flatMap(service -> ofUse(service).stream())
+                        .flatMap(service -> refusalToUse(service).stream())
                         .findFirst();
             case Secret secret ->
                 AllowedFields.forbidden(secret.spec().labels()).map(this::onlyAdministrators);
@@ -83,7 +83,7 @@ public record Deployer(User user, View view) {
     }
 
     /// A task may be older than its service's spec.
-    private Optional<String> ofTask(Task task, ServiceRights rights) {
+    private Optional<String> refusalOfTask(Task task, ServiceRights rights) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
             return Optional.of(onlyAdministrators("a task of a removed service"));
@@ -102,15 +102,15 @@ public record Deployer(User user, View view) {
                         .map(id -> new TaskSpec.NetworkTarget(id.value(), List.of(), Map.of()))
                         .toList(),
                 Optional.empty());
-        return ofUse(service.get())
+        return refusalToUse(service.get())
                 .or(() -> rights.refusal(asService))
                 .or(() -> rights.extensions(revision.extensions()));
     }
 
     /// The stock client finds a stack's objects by their names, so nobody may take those of another stack.
-    private Optional<String> ofName(String name, Map<String, String> labels) {
+    private Optional<String> refusalOfName(String name, Map<String, String> labels) {
         String stack = Stacks.of(labels);
-        return ofStack(stack).or(() -> {
+        return refusalOfStack(stack).or(() -> {
             boolean isOwn = name.startsWith(stack + "_") && !namesOtherStack(name, stack.length() + 1);
             return isOwn
                     ? Optional.empty()
@@ -136,46 +136,46 @@ public record Deployer(User user, View view) {
                                 !other.isRemoved() && other.rights().deploy().contains(name));
     }
 
-    public Optional<String> ofNew(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
-        return ofName(spec.name(), spec.labels()).or(() -> ofResult(id, spec, unclaimed));
+    public Optional<String> refusalToCreate(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
+        return refusalOfName(spec.name(), spec.labels()).or(() -> refusalOfResult(id, spec, unclaimed));
     }
 
     /// @param next the new spec, also that of a rollback
-    public Optional<String> ofChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
-        return ofUse(service)
-                .or(() -> ofOwner(service, next.labels()))
-                .or(() -> ofResult(service.id(), next, unclaimed));
+    public Optional<String> refusalToChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
+        return refusalToUse(service)
+                .or(() -> refusalOfOwner(service, next.labels()))
+                .or(() -> refusalOfResult(service.id(), next, unclaimed));
     }
 
-    private Optional<String> ofOwner(Stored<?> object, Map<String, String> labels) {
+    private Optional<String> refusalOfOwner(Stored<?> object, Map<String, String> labels) {
         return Stacks.of(labels).equals(Stacks.of(object, view))
                 ? Optional.empty()
                 : Optional.of(onlyAdministrators("another value in the label " + Deployment.STACK));
     }
 
-    private Optional<String> ofResult(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
+    private Optional<String> refusalOfResult(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
         String stack = Stacks.of(spec.labels());
-        return ofSize(spec)
+        return refusalOfSize(spec)
                 .or(() -> new ServiceRights(this, view, stack).refusal(spec))
-                .or(() -> ofCount(id, spec, stack))
-                .or(() -> ofRoutes(id, spec, stack))
+                .or(() -> refusalOfCount(id, spec, stack))
+                .or(() -> refusalOfRoutes(id, spec, stack))
                 .or(() -> VolumeUse.of(
                                 Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
                                 spec.taskTemplate(),
                                 1)
                         .stream()
-                        .flatMap(use -> ofVolume(use, unclaimed).stream())
+                        .flatMap(use -> refusalOfVolume(use, unclaimed).stream())
                         .findFirst());
     }
 
-    public Optional<String> ofSize(Object spec) {
+    public Optional<String> refusalOfSize(Object spec) {
         return Codec.BINARY.write(spec).length > SPEC_BYTES_MAX
                 ? Optional.of(onlyAdministrators("a spec of more than %d KiB".formatted(SPEC_BYTES_MAX >> 10)))
                 : Optional.empty();
     }
 
     /// Pinning would make a volume the stack's own, and only its node knows whose it is now.
-    private Optional<String> ofVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
+    private Optional<String> refusalOfVolume(VolumeUse use, UnclaimedVolumes unclaimed) {
         Collection<Service> mounting = view.servicesMounting(use.name());
         if (view.volumeNamed(use.name()).isEmpty()
                 && mounting.stream()
@@ -189,11 +189,13 @@ public record Deployer(User user, View view) {
             }
         }
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
-                ? ofName(use.name(), use.labels())
-                : mounting.stream().flatMap(service -> ofUse(service).stream()).findFirst();
+                ? refusalOfName(use.name(), use.labels())
+                : mounting.stream()
+                        .flatMap(service -> refusalToUse(service).stream())
+                        .findFirst();
     }
 
-    private Optional<String> ofRoutes(Id<Service> id, ServiceSpec spec, String stack) {
+    private Optional<String> refusalOfRoutes(Id<Service> id, ServiceSpec spec, String stack) {
         int routes = spec.routeClaim().routes().size();
         boolean isTooMany = routes > 0
                 && routes
@@ -210,7 +212,7 @@ public record Deployer(User user, View view) {
                 : Optional.empty();
     }
 
-    private Optional<String> ofCount(Id<Service> id, ServiceSpec spec, String stack) {
+    private Optional<String> refusalOfCount(Id<Service> id, ServiceSpec spec, String stack) {
         long previous =
                 view.services().find(id).map(service -> tasks(service.spec())).orElse(0L);
         long all = tasks(spec) <= previous
@@ -243,9 +245,9 @@ public record Deployer(User user, View view) {
         return all.stream().filter(object -> Stacks.of(object, view).equals(Stacks.of(labels)));
     }
 
-    public Optional<String> ofNew(Network.NetworkSpec spec) {
-        return ofName(spec.name(), spec.labels())
-                .or(() -> ofSize(spec))
+    public Optional<String> refusalToCreate(Network.NetworkSpec spec) {
+        return refusalOfName(spec.name(), spec.labels())
+                .or(() -> refusalOfSize(spec))
                 .or(() -> AllowedFields.forbidden(spec, AllowedFields.OF_NETWORK)
                         .or(() -> AllowedFields.forbidden(spec.labels()))
                         .or(() -> forbiddenPart(spec))
@@ -266,7 +268,7 @@ public record Deployer(User user, View view) {
     }
 
     /// A secret or a config.
-    public Optional<String> ofNewFile(String name, Map<String, String> labels, String data) {
+    public Optional<String> refusalToCreateFile(String name, Map<String, String> labels, String data) {
         var files = Stream.concat(
                         inStack(view.secrets().all(), labels)
                                 .map(secret -> secret.spec().data()),
@@ -275,8 +277,8 @@ public record Deployer(User user, View view) {
                 .mapToLong(String::length)
                 .summaryStatistics();
         boolean isTooMuch = files.getCount() >= FILES_MAX || files.getSum() + data.length() > FILE_BYTES_MAX;
-        return ofName(name, labels)
-                .or(() -> ofSize(labels))
+        return refusalOfName(name, labels)
+                .or(() -> refusalOfSize(labels))
                 .or(() -> AllowedFields.forbidden(labels)
                         .or(() -> isTooMuch
                                 ? Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
@@ -302,10 +304,10 @@ public record Deployer(User user, View view) {
     }
 
     /// New labels of a secret or a config.
-    public Optional<String> ofLabels(Stored<?> file, Map<String, String> labels) {
-        return ofUse(file)
-                .or(() -> ofOwner(file, labels))
-                .or(() -> ofSize(labels))
+    public Optional<String> refusalToRelabel(Stored<?> file, Map<String, String> labels) {
+        return refusalToUse(file)
+                .or(() -> refusalOfOwner(file, labels))
+                .or(() -> refusalOfSize(labels))
                 .or(() -> AllowedFields.forbidden(labels).map(this::onlyAdministrators));
     }
 }

@@ -76,8 +76,9 @@ final class ServiceCalls {
                 .flatMap(deployer -> ask.view()
                         .serviceNamed(spec.name())
                         .filter(ask::sees)
-                        .map(service -> deployer.ofChange(service, spec, none))
-                        .orElseGet(() -> deployer.ofNew(new Id<>(ask.freshName().get()), spec, none)))
+                        .map(service -> deployer.refusalToChange(service, spec, none))
+                        .orElseGet(() -> deployer.refusalToCreate(
+                                new Id<>(ask.freshName().get()), spec, none)))
                 .map(reason -> Answered.refused(403, reason))
                 .orElseGet(() -> Answered.json(200, Map.of()));
     }

@@ -139,8 +139,9 @@ public record AlertMessage(
     private ArrayNode alerts(Id<Cluster> swarm, Instant now) {
         ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
         for (Problem problem : problems()) {
-            Duration life =
-                    problem.severity() == Severity.NOTE ? AlertPlan.REPETITION.multipliedBy(2) : Duration.ofHours(4);
+            Duration life = problem.severity() == Severity.NOTE
+                    ? AlertPlan.REPEAT_INTERVAL.multipliedBy(2)
+                    : Duration.ofHours(4);
             // The severity is a label, so a worse problem is another alert.
             boolean hasEnded = resolved.contains(problem)
                     || firing.stream()

@@ -29,16 +29,16 @@ public final class AlertPlan {
     private static final int STORED_MAX = 500;
 
     /// A problem that returns within this time has not ended.
-    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final Duration RESOLVE_DELAY = Duration.ofSeconds(10);
     /// A new leader knows every node's state only after this time.
-    private static final Duration SETTLING = Duration.ofSeconds(35);
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(35);
     /// Alertmanager forgets an alert that is not repeated.
-    static final Duration REPETITION = Duration.ofMinutes(1);
+    static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     /// A service that fails so long after its node was not in the node's message.
     private static final Duration AFTERMATH = Duration.ofSeconds(45);
 
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
     private final Duration began;
     private final Map<String, Problem> open = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class AlertPlan {
         List<Problem> causes = limited(causes(real));
         note(real, causes, now);
         List<Problem> worse = worsened(causes, now);
-        if (!error.isEmpty() && !hasPassed(RETRY, now)) {
+        if (!error.isEmpty() && !hasPassed(RETRY_DELAY, now)) {
             return Optional.empty();
         }
         if (receiver.format() == AlertFormat.PING) {
@@ -96,12 +96,12 @@ public final class AlertPlan {
         }
         List<AlertMessage> repetitions = new ArrayList<>();
         for (Problem problem : open.values()) {
-            Duration seenAt =
-                    lastSeen.getOrDefault(problem.id(), began.plus(SETTLING).minus(QUIET));
-            Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPETITION)));
-            if (now.minus(seenAt).compareTo(QUIET) >= 0) {
+            Duration seenAt = lastSeen.getOrDefault(
+                    problem.id(), began.plus(SETTLING_TIME).minus(RESOLVE_DELAY));
+            Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPEAT_INTERVAL)));
+            if (now.minus(seenAt).compareTo(RESOLVE_DELAY) >= 0) {
                 due.add(new AlertMessage(List.of(), List.of(asEnded(problem, problems)), List.of(), consequences));
-            } else if (receiver.format() == AlertFormat.ALERTMANAGER && age.compareTo(REPETITION) >= 0) {
+            } else if (receiver.format() == AlertFormat.ALERTMANAGER && age.compareTo(REPEAT_INTERVAL) >= 0) {
                 repetitions.add(new AlertMessage(List.of(), List.of(), List.of(problem), consequences));
             }
         }
@@ -164,7 +164,7 @@ public final class AlertPlan {
         worseSince.keySet().retainAll(worse.stream().map(Problem::id).toList());
         return worse.stream()
                 .filter(problem -> now.minus(worseSince.computeIfAbsent(problem.id(), _ -> now))
-                                .compareTo(QUIET)
+                                .compareTo(RESOLVE_DELAY)
                         >= 0)
                 .toList();
     }
@@ -212,7 +212,7 @@ public final class AlertPlan {
         }
         lastSeen.entrySet()
                 .removeIf(seen -> !open.containsKey(seen.getKey())
-                        && now.minus(seen.getValue()).compareTo(QUIET) >= 0);
+                        && now.minus(seen.getValue()).compareTo(RESOLVE_DELAY) >= 0);
         firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 

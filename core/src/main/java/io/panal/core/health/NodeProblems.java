@@ -13,9 +13,9 @@ import java.util.Optional;
 /// Nodes that are away or report conditions, and managers that do not vote.
 final class NodeProblems {
     /// A daemon that restarts is back sooner. A manager counts as unreachable after 5.5 s, which come before this.
-    private static final Duration RESTART = Duration.ofSeconds(18);
+    private static final Duration RESTART_GRACE = Duration.ofSeconds(18);
 
-    private static final Duration CHANGE_OF_ROLE = Duration.ofSeconds(25);
+    private static final Duration ROLE_CHANGE_GRACE = Duration.ofSeconds(25);
 
     private NodeProblems() {}
 
@@ -63,7 +63,7 @@ final class NodeProblems {
         if (node.status().state() == Node.State.READY) {
             return ofReady(node, seen);
         }
-        if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART)) {
+        if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
         }
         String message = node.status().message();
@@ -112,7 +112,7 @@ final class NodeProblems {
                     cure));
         }
         if (!node.waitsFor().isEmpty()
-                && (givesReason(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
+                && (givesReason(node) || seen.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
             return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
         }
         return Optional.empty();
@@ -131,7 +131,7 @@ final class NodeProblems {
                 && (node.isDown()
                         || givesReason(node)
                         || !node.conditions().isEmpty()
-                        || seen.hasLasted(node.meta().updatedAt(), RESTART));
+                        || seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE));
     }
 
     private static Optional<Problem> quorum(Observation seen) {

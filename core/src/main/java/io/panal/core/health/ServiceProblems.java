@@ -33,13 +33,13 @@ import java.util.stream.Stream;
 /// Services that do not run as they should; one problem for each, however many tasks it concerns.
 final class ServiceProblems {
     /// In an update or a drain, a task may wait so long for its predecessor's place.
-    private static final Duration UNPLACED = Duration.ofSeconds(10);
+    private static final Duration PLACEMENT_GRACE = Duration.ofSeconds(10);
     /// For an image, a health check or another service.
-    private static final Duration START = Duration.ofMinutes(5);
+    private static final Duration START_GRACE = Duration.ofMinutes(5);
     /// Beside the grace period. The other nodes get 15 s of it to send their connections elsewhere.
-    private static final Duration STOP = Duration.ofSeconds(18);
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(18);
 
-    private static final Duration RECOVERY = Duration.ofSeconds(15);
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(15);
     private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
 
     private static final int SLOW_FAILURES = 3;
@@ -135,9 +135,9 @@ final class ServiceProblems {
         boolean isOutOfMemory = last.isPresent() && last.get().status().is(Reason.OUT_OF_MEMORY);
         Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);
         Duration needed = head.pace().crashes() < 2
-                ? RECOVERY
+                ? RECOVERY_TIME
                 : Duration.ofSeconds(
-                        Math.clamp(2 * ran.toSeconds(), RECOVERY.toSeconds(), Task.Pace.STABLE_RUN.toSeconds()));
+                        Math.clamp(2 * ran.toSeconds(), RECOVERY_TIME.toSeconds(), Task.Pace.STABLE_RUN.toSeconds()));
         boolean hasRecovered = !head.isEnded()
                 && head.pace()
                         .runningSince()
@@ -154,7 +154,7 @@ final class ServiceProblems {
         boolean awaitsRestart = head.desiredState() == TaskState.READY
                 && last.filter(task -> task.status().state() == TaskState.FAILED)
                         .isPresent()
-                && seen.hasLasted(head.meta().createdAt(), RECOVERY)
+                && seen.hasLasted(head.meta().createdAt(), RECOVERY_TIME)
                 && slot.stream().skip(1).allMatch(Task::isEnded);
         if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory))) {
             return Optional.empty();
@@ -223,7 +223,7 @@ final class ServiceProblems {
                 && !status.is(Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
-        if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? UNPLACED : START)) {
+        if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
             return Optional.empty();
         }
         Stream<Node> suspects = head.isAssigned() ? Stream.empty() : missed.stream();
@@ -309,7 +309,7 @@ final class ServiceProblems {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
                 .filter(task -> {
-                    Duration allowed = STOP.plus(view.revisionOf(task)
+                    Duration allowed = STOP_MARGIN.plus(view.revisionOf(task)
                             .spec()
                             .containerSpec()
                             .map(ContainerSpec::grace)

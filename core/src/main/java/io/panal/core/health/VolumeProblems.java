@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 /// Pinned volumes that cannot be used, moved or backed up.
 final class VolumeProblems {
     /// A failed move has left the volume where it was, and its user may be content with that.
-    private static final Duration REMEMBERED = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
 
-    private static final Duration STANDSTILL = Duration.ofMinutes(5);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
     private final Volume volume;
     private final Observation seen;
@@ -102,7 +102,7 @@ final class VolumeProblems {
         if (volume.transfer().isPresent()) {
             return volume.transfer()
                     .filter(transfer -> !transfer.progress().isDone()
-                            && seen.hasLasted(volume.meta().updatedAt(), STANDSTILL))
+                            && seen.hasLasted(volume.meta().updatedAt(), STALL_TIMEOUT))
                     .map(transfer -> warning(
                             "transfer",
                             volume.meta().updatedAt(),
@@ -114,7 +114,7 @@ final class VolumeProblems {
         }
         return volume.transfers()
                 .last()
-                .filter(last -> last.isFailed() && !seen.hasLasted(last.at(), REMEMBERED))
+                .filter(last -> last.isFailed() && !seen.hasLasted(last.at(), RETENTION))
                 .map(last -> warning(
                         "transfer",
                         last.at(),

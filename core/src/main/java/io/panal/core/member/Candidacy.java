@@ -31,12 +31,12 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     static final Duration FIRST_TURN = Duration.ofMillis(800);
     static final Duration LONGEST_TURN = Duration.ofSeconds(3);
     /// After this time without a heartbeat, the leader is suspected. It sends one every 2.5 s.
-    static final Duration SILENCE = Duration.ofMillis(3_200);
+    static final Duration SILENCE_LIMIT = Duration.ofMillis(3_200);
     /// How many connection attempts to the leader's host may time out before it counts as dead. The first packet
     /// may have been lost.
     static final int PROBES = 2;
-    static final Duration PROBE_AGAIN = Duration.ofMillis(100);
-    static final Duration PROBE_SELDOM = Duration.ofSeconds(1);
+    static final Duration FIRST_PROBE_PAUSE = Duration.ofMillis(100);
+    static final Duration LONGEST_PROBE_PAUSE = Duration.ofSeconds(1);
 
     private final Id<Node> self;
     private Seen seen = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
@@ -139,7 +139,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
         Suspicion answered(Instant now) {
             Duration twice = pause.multipliedBy(2);
-            Duration next = twice.compareTo(PROBE_SELDOM) < 0 ? twice : PROBE_SELDOM;
+            Duration next = twice.compareTo(LONGEST_PROBE_PAUSE) < 0 ? twice : LONGEST_PROBE_PAUSE;
             return new Suspicion(node, since, 0, next, Optional.of(now.plus(pause)));
         }
     }
@@ -229,7 +229,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private List<Effect> listen(Instant heardAt, Instant now) {
         suspicion = suspicion.filter(
                 doubt -> isFollowed(doubt.node()) && doubt.since().isAfter(heardAt));
-        boolean isSilent = seen.role() != Role.LEADER && heardAt.plus(SILENCE).isBefore(now);
+        boolean isSilent =
+                seen.role() != Role.LEADER && heardAt.plus(SILENCE_LIMIT).isBefore(now);
         return isSilent ? suspect(seen.leader().orElseThrow(), now) : List.of();
     }
 
@@ -237,7 +238,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isPresent()) {
             return List.of();
         }
-        suspicion = Optional.of(new Suspicion(node, now, 0, PROBE_AGAIN, Optional.empty()));
+        suspicion = Optional.of(new Suspicion(node, now, 0, FIRST_PROBE_PAUSE, Optional.empty()));
         return List.of(new ProbeLeader(node));
     }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// is safe. The state then shows whether the first attempt succeeded.
 public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderRequest.Effect> {
     /// How long a newly elected leader may need until it answers. No event reports that it is ready.
-    private static final Duration GETS_READY = Duration.ofMillis(50);
+    private static final Duration READY_DELAY = Duration.ofMillis(50);
 
     /// If empty, the request only asks for the version of the leader's state.
     private final Optional<Command> command;
@@ -165,7 +165,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         if (!deadline.isAfter(now)) {
             return over();
         }
-        Instant soon = now.plus(GETS_READY);
+        Instant soon = now.plus(READY_DELAY);
         return new AwaitLeader(isLeaderKnown && soon.isBefore(deadline) ? soon : deadline);
     }
 

@@ -20,9 +20,9 @@ import java.util.TreeSet;
 /// This is not an actor because it answers every call immediately, but it also receives the time as an argument.
 public final class LogAdmission {
     /// How long a leader that has removed itself may still call, to receive the last answers.
-    private static final Duration LEAVING = Duration.ofSeconds(2);
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
-    private static final Duration NOBODY_ANSWERS = Duration.ofSeconds(6);
+    private static final Duration LEAVE_GRACE = Duration.ofSeconds(2);
+    private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
     private static final int STRANGERS_MAX = 100;
 
     private final Set<Id<Node>> introduced;
@@ -94,7 +94,7 @@ public final class LogAdmission {
         }
         if (known.leader().filter(node::equals).isPresent()) {
             Instant since = leaving.computeIfAbsent(node, _ -> now);
-            return since.plus(LEAVING).isAfter(now) ? Verdict.YES : Verdict.NO;
+            return since.plus(LEAVE_GRACE).isAfter(now) ? Verdict.YES : Verdict.NO;
         }
         boolean isVouchedFor = heard.filter(said -> said.index() > known.index())
                 .filter(said -> said.nodes().contains(node))
@@ -111,11 +111,11 @@ public final class LogAdmission {
             return Verdict.NO;
         }
         Instant since = strangers.computeIfAbsent(node, _ -> now);
-        boolean isAsking = !askedAt.plus(BETWEEN_QUESTIONS).isAfter(now);
+        boolean isAsking = !askedAt.plus(QUESTION_INTERVAL).isAfter(now);
         askedAt = isAsking ? now : askedAt;
         boolean isAdmitted = !wasMember
                 && heardAt.isBefore(since)
-                && !since.plus(NOBODY_ANSWERS).isAfter(now);
+                && !since.plus(RESPONSE_TIMEOUT).isAfter(now);
         return new Verdict(isAdmitted, isAsking);
     }
 

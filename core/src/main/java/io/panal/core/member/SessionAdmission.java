@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// or has gone. Not thread-safe; its time must be monotonic.
 public final class SessionAdmission {
     /// A dead host's last messages may still be on their way for so long.
-    private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
+    private static final Duration TRANSIT_TIME = Duration.ofSeconds(2);
 
     private record Holder(String host, String session, Instant heard) {}
 
@@ -52,7 +52,7 @@ public final class SessionAdmission {
         }
         Instant since = others.computeIfAbsent(host, _ -> now);
         return Optional.of(new Downward.Taken(
-                node.status().addr(), holder != null && holder.heard().isAfter(since.plus(IN_FLIGHT))));
+                node.status().addr(), holder != null && holder.heard().isAfter(since.plus(TRANSIT_TIME))));
     }
 
     /// While the first host's daemon restarts, or looks for a new leader, its containers run without a session.

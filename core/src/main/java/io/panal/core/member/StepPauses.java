@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// Keeps a node from repeating a step at once, and remembers why it has failed. Its time must be monotonic.
 public final class StepPauses {
     /// Most failures end sooner, and are not worth a write to the swarm's state.
-    private static final Duration LASTING = Duration.ofSeconds(3);
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(3);
 
     private record Failure(String reason, Instant since) {}
 
@@ -52,7 +52,7 @@ public final class StepPauses {
     /// Why a step keeps failing, for a user; empty if it does not.
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
-                .filter(failure -> !failure.since().plus(LASTING).isAfter(now))
+                .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))
                 .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.aim(), failure.reason()));
     }
 }

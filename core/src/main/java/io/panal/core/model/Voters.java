@@ -20,7 +20,7 @@ public record Voters(long generation, Map<Id<Node>, String> members, Set<Id<Node
     public static final Voters UNKNOWN = new Voters(0, Map.of(), Set.of(), false);
 
     /// A member that is silent for so long has missed two heartbeats.
-    public static final Duration SILENCE = Duration.ofMillis(5_500);
+    public static final Duration SILENCE_LIMIT = Duration.ofMillis(5_500);
 
     public Voters {
         members = Collections.unmodifiableMap(new TreeMap<>(members));

@@ -27,7 +27,7 @@ public record CertificatePlan(
     public static final Duration LOCAL_VALIDITY = Duration.ofDays(90);
 
     /// They are valid from so long before they are made, for clocks that are behind.
-    public static final Duration BACKDATED = Duration.ofHours(1);
+    public static final Duration BACKDATING = Duration.ofHours(1);
 
     /// No authority asks for so long a wait, so a clock that was ahead has set it.
     private static final Duration IMPLAUSIBLE_WAIT = Duration.ofDays(8);
@@ -73,7 +73,7 @@ public record CertificatePlan(
             return source instanceof CertificateSource.Local
                     && issued().filter(issued -> issued.end()
                                     .minus(LOCAL_VALIDITY)
-                                    .minus(BACKDATED)
+                                    .minus(BACKDATING)
                                     .isAfter(now))
                             .isPresent();
         }

@@ -39,14 +39,14 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     /// The most requests of a node that can wait or be served at the same time; usually there are only a few.
     static final int SEEKS_PER_NODE = 200;
     /// How long to wait for nodes to report what they have; they answer immediately.
-    static final Duration ANSWER = Duration.ofSeconds(1);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
     /// After this time without a report, a transfer counts as ended. Nodes report every few seconds.
-    static final Duration SILENCE = Duration.ofSeconds(20);
+    static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
     /// After this time, a node no longer waits for others to fetch a piece, and goes to the registry itself. If a
     /// node has the piece but is busy, the wait continues.
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private final Map<Id<Node>, Member> members = new TreeMap<>();
     private final Map<String, Copies> images = new TreeMap<>();
@@ -96,11 +96,11 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
             }
             case SharingEvent.Woken _ -> {}
         }
-        transfers.values().removeIf(transfer -> !now.isBefore(transfer.heard().plus(SILENCE)));
+        transfers.values().removeIf(transfer -> !now.isBefore(transfer.heard().plus(SILENCE_LIMIT)));
         send(event.view(), now, effects);
         forget(now);
         boolean isIdle = images.isEmpty() && transfers.isEmpty();
-        wake = isIdle ? Optional.empty() : Optional.of(now.plus(waiting.isEmpty() ? SILENCE : ANSWER));
+        wake = isIdle ? Optional.empty() : Optional.of(now.plus(waiting.isEmpty() ? SILENCE_LIMIT : RESPONSE_TIMEOUT));
         return effects;
     }
 
@@ -197,7 +197,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
 
     private void ask(Id<Node> node, String image, Copies copies, Instant now, List<SharingEffect> effects) {
         if (member(node).port() > 0) {
-            copies.asked(node, now.plus(ANSWER));
+            copies.asked(node, now.plus(RESPONSE_TIMEOUT));
             effects.add(tell(node, new LeaderWord.Asks(image)));
         }
     }
@@ -282,7 +282,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     private void forget(Instant now) {
         images.entrySet()
                 .removeIf(entry -> !now.isBefore(
-                                entry.getValue().lastRequested().plus(REMEMBERED))
+                                entry.getValue().lastRequested().plus(RETENTION))
                         && waiting.values().stream()
                                 .noneMatch(requested -> requested.word().image().equals(entry.getKey())));
     }

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /// Decides when the swarm's state is backed up.
 public final class StateBackupSchedule {
-    private static final Duration RETRY = Duration.ofMinutes(5);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(5);
     /// A time so far ahead is from a wrong clock, and must not hold the schedule.
-    private static final Duration CORRECTION = Duration.ofHours(3);
+    private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
     private StateBackupSchedule() {}
 
@@ -30,7 +30,7 @@ public final class StateBackupSchedule {
         }
         Cluster cluster = view.cluster().orElseThrow();
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
-        if (last.isEmpty() || last.get().startedAt().isAfter(now.plus(CORRECTION))) {
+        if (last.isEmpty() || last.get().startedAt().isAfter(now.plus(CLOCK_CORRECTION))) {
             return Stream.of(cluster.meta().updatedAt(), now).min(Comparator.naturalOrder());
         }
         Instant startedAt = last.get().startedAt();
@@ -39,7 +39,7 @@ public final class StateBackupSchedule {
                         .flatMap(volume -> volume.backups().lastGood().stream())
                         .map(Volume.Outcome::at)
                         .filter(startedAt::isBefore)
-                : Stream.of(startedAt.plus(RETRY));
+                : Stream.of(startedAt.plus(RETRY_DELAY));
         return Stream.concat(schedule.get().next(startedAt).stream(), others)
                 .filter(now::isAfter)
                 .min(Comparator.naturalOrder());

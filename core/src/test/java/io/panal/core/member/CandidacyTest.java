@@ -84,7 +84,7 @@ class CandidacyTest {
         hear(new Candidacy.StreamEnded(A));
 
         hear(new Candidacy.LeaderProbed(A, Response.LISTENS));
-        assertThat(pass(Candidacy.PROBE_AGAIN)).containsExactly(new ProbeLeader(A));
+        assertThat(pass(Candidacy.FIRST_PROBE_PAUSE)).containsExactly(new ProbeLeader(A));
         hear(new Candidacy.StreamBegan(A));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
     }
@@ -144,7 +144,7 @@ class CandidacyTest {
 
     @Test
     void aSilentLeaderIsProbed() {
-        engine = following(A, Candidacy.SILENCE.plusMillis(1));
+        engine = following(A, Candidacy.SILENCE_LIMIT.plusMillis(1));
 
         assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
         engine = following(A, Duration.ZERO);

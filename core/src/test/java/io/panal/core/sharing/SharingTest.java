@@ -206,7 +206,7 @@ class SharingTest {
 
         seek(worker, 1);
         assertThat(source(worker, 1)).isEqualTo("nothing");
-        later(Sharing.ANSWER);
+        later(Sharing.RESPONSE_TIMEOUT);
 
         assertThat(source(worker, 1)).isEqualTo("registry");
         assertThat(told.get(silent)).containsExactly(new LeaderWord.Asks(IMAGE));
@@ -274,7 +274,7 @@ class SharingTest {
         assertThat(nodes.stream().filter(node -> source(node, 1).equals("nothing")))
                 .hasSize(2);
 
-        later(Sharing.SILENCE.minusSeconds(1));
+        later(Sharing.SILENCE_LIMIT.minusSeconds(1));
         say(nodes.get(0), new NodeWord.Goes(1));
         later(Duration.ofSeconds(2));
 

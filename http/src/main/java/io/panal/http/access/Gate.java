@@ -233,7 +233,7 @@ public final class Gate {
         }
         Optional<String> reason = right != Operation.Right.DEPLOY
                 ? Optional.empty()
-                : object.flatMap(new Deployer(user, visibility.view())::ofUse);
+                : object.flatMap(new Deployer(user, visibility.view())::refusalToUse);
         if (reason.isPresent()) {
             throw new HttpRefusal(403, reason.get());
         }

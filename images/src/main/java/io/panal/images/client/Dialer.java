@@ -28,7 +28,7 @@ import javax.net.ssl.SSLSocket;
 final class Dialer {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// A server without TLS may wait for a request instead of refusing the TLS handshake.
-    private static final Duration HANDSHAKE = Duration.ofSeconds(3);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
 
     private final WebClient web;
     private final Probe probe;
@@ -186,7 +186,7 @@ final class Dialer {
     private static boolean speaksTls(InetSocketAddress peer) {
         try (Socket plain = new Socket()) {
             plain.connect(peer, (int) TIMEOUT.toMillis());
-            plain.setSoTimeout((int) HANDSHAKE.toMillis());
+            plain.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             try (SSLSocket secure = (SSLSocket) TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone())
                     .getSocketFactory()
                     .createSocket(plain, peer.getAddress().getHostAddress(), peer.getPort(), true)) {

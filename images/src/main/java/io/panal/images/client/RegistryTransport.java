@@ -20,16 +20,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Sends requests with the JDK's client, and adds redirects, timeouts and docker's error messages.
 final class RegistryTransport implements AutoCloseable {
     /// After this time without data, a server counts as gone.
-    static final Duration SILENCE = Duration.ofSeconds(30);
+    static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
-    private static final Duration CONNECT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final int MOST_REDIRECTS = 10;
 
     private final WebClient web;
     private final Dialer dialer;
 
     RegistryTransport(InsecureRegistries insecure, Outside outside) {
-        web = new WebClient(outside, CONNECT);
+        web = new WebClient(outside, CONNECT_TIMEOUT);
         dialer = new Dialer(web, this::status, insecure);
     }
 
@@ -49,7 +49,7 @@ final class RegistryTransport implements AutoCloseable {
     ///
     /// @param registry the registry on whose behalf it is sent; the request may go to another host
     HttpResponse<InputStream> send(HttpRequest.Builder request, RegistryEndpoint registry) throws IOException {
-        HttpRequest first = request.timeout(SILENCE).build();
+        HttpRequest first = request.timeout(SILENCE_LIMIT).build();
         HttpRequest now = first;
         for (int hop = 0; hop <= MOST_REDIRECTS; hop++) {
             HttpResponse<InputStream> response = exchange(now, registry, new AtomicLong(Long.MAX_VALUE));
@@ -77,8 +77,8 @@ final class RegistryTransport implements AutoCloseable {
             return web.send(
                     request,
                     new WebClient.Trust(Optional.of(registry.base()), registry.isChecked()),
-                    _ -> new TimedBody(SILENCE),
-                    () -> beat.get() != Long.MAX_VALUE && System.nanoTime() - beat.get() > SILENCE.toNanos());
+                    _ -> new TimedBody(SILENCE_LIMIT),
+                    () -> beat.get() != Long.MAX_VALUE && System.nanoTime() - beat.get() > SILENCE_LIMIT.toNanos());
         } catch (IOException failure) {
             throw failed(request, failure);
         } catch (InterruptedException stopped) {
@@ -87,8 +87,9 @@ final class RegistryTransport implements AutoCloseable {
     }
 
     private int status(RegistryEndpoint registry) throws IOException {
-        HttpRequest request =
-                HttpRequest.newBuilder(registry.at("/v2/")).timeout(SILENCE).build();
+        HttpRequest request = HttpRequest.newBuilder(registry.at("/v2/"))
+                .timeout(SILENCE_LIMIT)
+                .build();
         HttpResponse<InputStream> response = exchange(request, registry, new AtomicLong(Long.MAX_VALUE));
         response.body().close();
         return response.statusCode();

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PublicImages implements Upstream {
     private static final System.Logger LOG = System.getLogger(PublicImages.class.getName());
     /// For this time, a tag is not requested again, and a registry that did not answer is not tried.
-    private static final Duration SETTLED = Duration.ofMinutes(1);
+    private static final Duration CACHE_VALIDITY = Duration.ofMinutes(1);
 
     private final RegistryClient client;
     private final Path cache;
@@ -61,13 +61,13 @@ public final class PublicImages implements Upstream {
             try {
                 Reference there = new Reference(Reference.DEFAULT_DOMAIN, path, Optional.of(tag), Optional.empty());
                 Optional<Digest> digest = copy(there, here, last == null ? Optional.empty() : last.digest);
-                known.put(key, new Known(digest, now.plus(SETTLED)));
+                known.put(key, new Known(digest, now.plus(CACHE_VALIDITY)));
                 return;
             } catch (RegistryException silent) {
                 if (silent.kind() != RegistryException.Kind.UNREACHABLE) {
                     throw silent;
                 }
-                silentUntil = clock.instant().plus(SETTLED);
+                silentUntil = clock.instant().plus(CACHE_VALIDITY);
                 LOG.log(Level.INFO, () -> "public registry does not answer reason=" + silent.getMessage());
             }
         }

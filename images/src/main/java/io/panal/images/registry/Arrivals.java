@@ -21,7 +21,7 @@ final class Arrivals implements AutoCloseable {
     /// Clients wait at least 30 s for the beginning of an answer.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /// The limit for one image, however slowly it arrives.
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
 
     private static final int MOST_AT_ONCE = 20;
 
@@ -34,7 +34,7 @@ final class Arrivals implements AutoCloseable {
     private volatile String registry = "";
 
     Arrivals(RegistryStorage storage, Upstream upstream) {
-        this(storage, upstream, LONGEST);
+        this(storage, upstream, TOTAL_TIMEOUT);
     }
 
     Arrivals(RegistryStorage storage, Upstream upstream, Duration longest) {

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A permit names the tag and the image and ends when the tag is set, because the secret travels unencrypted: who
 /// overhears it can only give the tag the meaning that it gets anyway.
 final class PushPermits {
-    private static final Duration VALID = Duration.ofHours(1);
+    private static final Duration VALIDITY = Duration.ofHours(1);
     private static final String SCHEME = "Bearer ";
 
     /// The open permits, by the value of the header `Authorization`.
@@ -26,7 +26,7 @@ final class PushPermits {
         Instant now = Instant.now();
         open.values().removeIf(permit -> now.isAfter(permit.end()));
         String secret = UUID.randomUUID().toString();
-        open.put(SCHEME + secret, new Permit(push, now.plus(VALID)));
+        open.put(SCHEME + secret, new Permit(push, now.plus(VALIDITY)));
         return secret;
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Uploads {
     private static final int CHUNK = 64 << 10;
     /// Uploads without new data for this time are deleted.
-    private static final Duration ABANDONED = Duration.ofHours(1);
+    private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
     private final Path directory;
     private final ConcurrentMap<String, Upload> open = new ConcurrentHashMap<>();
@@ -47,7 +47,7 @@ final class Uploads {
     ///
     /// @return its id
     String begin() throws IOException {
-        dropOlderThan(Instant.now().minus(ABANDONED));
+        dropOlderThan(Instant.now().minus(IDLE_TIMEOUT));
         String id = UUID.randomUUID().toString();
         Files.createFile(file(id));
         return id;

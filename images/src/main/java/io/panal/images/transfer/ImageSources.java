@@ -18,9 +18,9 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     private static final System.Logger LOG = System.getLogger(ImageSources.class.getName());
     /// A mirror that is fetching an image holds each request for longer than this; one that limits its rate
     /// does not.
-    private static final Duration HELD = Duration.ofSeconds(2);
+    private static final Duration HOLD_THRESHOLD = Duration.ofSeconds(2);
     /// How long to wait for a mirror that is fetching.
-    private static final Duration LONGEST = Duration.ofMinutes(15);
+    private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(15);
     /// How often to ask a mirror that refuses at once.
     private static final int ASKED_AGAIN = 15;
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -74,10 +74,10 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
             try {
                 return use.of(mirror);
             } catch (RegistryException busy) {
-                boolean isFetching = System.nanoTime() - asked > HELD.toNanos();
+                boolean isFetching = System.nanoTime() - asked > HOLD_THRESHOLD.toNanos();
                 var waited = Duration.ofNanos(System.nanoTime() - began);
                 refusals += isFetching ? 0 : 1;
-                if (!busy.isTooMany() || refusals == ASKED_AGAIN || waited.compareTo(LONGEST) > 0) {
+                if (!busy.isTooMany() || refusals == ASKED_AGAIN || waited.compareTo(FETCH_TIMEOUT) > 0) {
                     throw busy;
                 }
                 if (isFetching) {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Accepts the connections of a socket within a [Budget], and serves each on its own thread.
 public final class Acceptor implements Closeable {
     private static final System.Logger LOG = System.getLogger(Acceptor.class.getName());
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int BACKLOG = 1024;
     private static final int PIECE_BYTES = 32 << 10;
     /// The memory of a connection that is relayed: two buffers and two threads.
@@ -77,7 +77,7 @@ public final class Acceptor implements Closeable {
                 if (listening.isOpen()) {
                     LOG.log(Level.WARNING, () -> "could not accept at=%s reason=%s".formatted(listening, failure));
                     // The process may have no free descriptor; other connections may end soon.
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos());
+                    LockSupport.parkNanos(RETRY_DELAY.toNanos());
                 }
             }
         }

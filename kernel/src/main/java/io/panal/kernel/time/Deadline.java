@@ -5,7 +5,7 @@ import java.time.Duration;
 /// The end of a wait, measured by the monotonic clock.
 public final class Deadline {
     /// Longer than any process lives; much longer durations would overflow.
-    private static final Duration FARTHEST = Duration.ofDays(10_000);
+    private static final Duration LONGEST_WAIT = Duration.ofDays(10_000);
 
     private final long nanos;
 
@@ -15,7 +15,7 @@ public final class Deadline {
 
     /// @param wait the time from now; 0 or a negative duration is over at once
     public static Deadline after(Duration wait) {
-        return new Deadline(System.nanoTime() + (wait.compareTo(FARTHEST) < 0 ? wait : FARTHEST).toNanos());
+        return new Deadline(System.nanoTime() + (wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT).toNanos());
     }
 
     /// @return the remaining time; zero or negative if it is over

@@ -18,7 +18,7 @@ public final class Waits {
     private static final System.Logger LOG = System.getLogger(Waits.class.getName());
 
     /// Work that has ended late still counts for so long, because the next piece may be as slow.
-    private static final Duration REMEMBERED = Duration.ofSeconds(15);
+    private static final Duration RETENTION = Duration.ofSeconds(15);
 
     private static final Set<Work> UNDER_WAY = ConcurrentHashMap.newKeySet();
     private static final Map<String, Late> LATE = new ConcurrentHashMap<>();
@@ -86,7 +86,7 @@ public final class Waits {
                 return;
             }
             var next = new Late(
-                    worker, what, limit, Instant.now().minus(took).minus(waited), took, Deadline.after(REMEMBERED));
+                    worker, what, limit, Instant.now().minus(took).minus(waited), took, Deadline.after(RETENTION));
             Late kept = LATE.merge(
                     worker,
                     next,

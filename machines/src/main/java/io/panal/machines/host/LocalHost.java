@@ -25,8 +25,8 @@ import java.util.Set;
 /// The caller holds the machine's lock when it calls a method that changes something.
 public final class LocalHost {
     /// The daemon's own stop timeout plus docker's timeout for containers, with reserves for a busy host.
-    private static final Duration ORDERLY = Duration.ofSeconds(40);
-    private static final Duration UNPLUGGED = Duration.ofSeconds(10);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
     private final MachineSite site;
     private final MachineName name;
@@ -87,7 +87,7 @@ public final class LocalHost {
         var process = process();
         if (process.isPresent()) {
             ProcessHandle.of(process.getAsLong()).ifPresent(ProcessHandle::destroy);
-            awaitEnd(process.getAsLong(), ORDERLY);
+            awaitEnd(process.getAsLong(), SHUTDOWN_TIMEOUT);
         }
         clear();
     }
@@ -100,13 +100,13 @@ public final class LocalHost {
             // All processes in a pid namespace end with its first process.
             ProcessHandle.of(process.getAsLong()).ifPresent(ProcessHandle::destroyForcibly);
             CgroupPaths.thaw(group());
-            awaitEnd(process.getAsLong(), UNPLUGGED);
+            awaitEnd(process.getAsLong(), KILL_TIMEOUT);
         }
         // These processes belong to a start that was interrupted before the first process's id was stored.
         for (var member : CgroupPaths.members(group())) {
             ProcessHandle.of(member).ifPresent(ProcessHandle::destroyForcibly);
         }
-        CgroupPaths.remove(group(), UNPLUGGED);
+        CgroupPaths.remove(group(), KILL_TIMEOUT);
         DirectoryTrees.delete(StartScript.runDirectory(site, name));
         Exclusive.during(groupLock(), _ -> {
             if (isEmpty(site.runDirectory().resolve("machines"))) {

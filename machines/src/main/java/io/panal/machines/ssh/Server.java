@@ -21,8 +21,8 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
     private static final String RECEIVE =
             "set -e; d=$(mktemp -d /var/tmp/panal.XXXXXX); chmod 755 \"$d\"; cat >\"$d/panal.deb\"; echo \"panal:$d\"";
     private static final int TOLD_LINES = 10;
-    private static final Duration REBOOT = Duration.ofMinutes(5);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(500);
+    private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// Installs Panal unless it is installed, and makes its daemon listen with TLS.
     ///
@@ -58,7 +58,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
     public void reboot() throws IOException {
         var before = boot();
         root("the host cannot be rebooted", "(sleep 1; exec shutdown -r now) </dev/null >/dev/null 2>&1 &");
-        var deadline = System.nanoTime() + REBOOT.toNanos();
+        var deadline = System.nanoTime() + REBOOT_TIMEOUT.toNanos();
         while (true) {
             try {
                 if (!boot().equals(before)) {
@@ -69,7 +69,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
                     throw away;
                 }
             }
-            Pause.pause(ASK_AGAIN);
+            Pause.pause(POLL_INTERVAL);
         }
     }
 
@@ -85,7 +85,7 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
                     return true;
                 }
             } catch (MachineFailure notYet) {
-                Pause.pause(ASK_AGAIN);
+                Pause.pause(POLL_INTERVAL);
             }
         }
         return false;

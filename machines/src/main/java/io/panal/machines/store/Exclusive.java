@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Exclusive implements AutoCloseable {
     private static final Map<Path, Semaphore> THREADS = new ConcurrentHashMap<>();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Semaphore threads;
     private final Path file;
@@ -148,7 +148,7 @@ public final class Exclusive implements AutoCloseable {
                 return Optional.of(lock);
             }
             try {
-                Thread.sleep(ASK_AGAIN);
+                Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException interrupted) {
                 channel.close();
                 throw interrupted(interrupted);

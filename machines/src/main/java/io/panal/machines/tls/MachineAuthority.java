@@ -36,7 +36,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// A storage's certificate authority (EC P-256) and its certificates, with docker-machine's file names.
 public final class MachineAuthority {
-    private static final Duration VALID = Duration.ofDays(3650);
+    private static final Duration VALIDITY = Duration.ofDays(3650);
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -135,7 +135,7 @@ public final class MachineAuthority {
                 issuer,
                 new BigInteger(127, RANDOM).setBit(126),
                 Date.from(now.minus(CLOCK_SKEW)),
-                Date.from(now.plus(VALID)),
+                Date.from(now.plus(VALIDITY)),
                 new X500Name("CN=" + commonName),
                 SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
     }

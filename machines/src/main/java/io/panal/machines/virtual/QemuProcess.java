@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// The QEMU process of a machine's folder, independent of the record.
 public record QemuProcess(Folder folder) {
-    private static final Duration ENDED = Duration.ofSeconds(10);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(50);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     Path number() {
         return folder.path().resolve("qemu.pid");
@@ -34,12 +34,12 @@ public record QemuProcess(Folder folder) {
     }
 
     boolean awaitEnd(Duration timeout) throws IOException {
-        return Pause.until(() -> find().isEmpty(), timeout, ASK_AGAIN);
+        return Pause.until(() -> find().isEmpty(), timeout, POLL_INTERVAL);
     }
 
     /// Kills the process; does nothing if there is none.
     public void kill() throws IOException {
         find().ifPresent(ProcessHandle::destroyForcibly);
-        awaitEnd(ENDED);
+        awaitEnd(EXIT_TIMEOUT);
     }
 }

@@ -29,8 +29,8 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
     /// VirtualBox's DNS server in its translated network.
     private static final List<String> RESOLVERS = List.of("10.0.2.3");
 
-    private static final Duration ENDED = Duration.ofSeconds(30);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(500);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private String name() {
         return identity.machine().name().text();
@@ -148,14 +148,14 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
 
     @Override
     public boolean awaitEnd(Duration timeout) throws IOException {
-        return Pause.until(() -> !isRunning(), timeout, ASK_AGAIN);
+        return Pause.until(() -> !isRunning(), timeout, POLL_INTERVAL);
     }
 
     @Override
     public void kill() throws IOException {
         if (isRunning()) {
             run("controlvm", name(), "poweroff");
-            awaitEnd(ENDED);
+            awaitEnd(EXIT_TIMEOUT);
         }
     }
 

@@ -28,7 +28,7 @@ final class DeadEndpoints {
     private static final System.Logger LOG = System.getLogger(DeadEndpoints.class.getName());
     /// The probes may be lost, so each is repeated.
     private static final int PROBES = 3;
-    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<ConnectionTable, Predicate<InetAddress>> dead = new HashMap<>();
@@ -145,7 +145,7 @@ final class DeadEndpoints {
         try (TcpProbes probes = TcpProbes.open(host)) {
             for (int round = 0; round < PROBES; round++) {
                 connections.forEach(connection -> probes.send(connection.destination(), connection.client()));
-                LockSupport.parkNanos(BETWEEN_PROBES.toNanos());
+                LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
             }
         } catch (IOException refused) {
             LOG.log(

@@ -16,7 +16,7 @@ final class DriftCheck implements Closeable {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
     /// Changes within this time are handled together, because each check compares everything.
-    private static final Duration TOGETHER = Duration.ofSeconds(1);
+    private static final Duration BATCH_WINDOW = Duration.ofSeconds(1);
 
     private final Dataplane.Place place;
     private final Overlays overlays;
@@ -29,7 +29,7 @@ final class DriftCheck implements Closeable {
     private String failure = "";
     private boolean closed;
     /// When this node last changed something itself, by [System#nanoTime].
-    private volatile long ownChange = System.nanoTime() - TOGETHER.toNanos();
+    private volatile long ownChange = System.nanoTime() - BATCH_WINDOW.toNanos();
 
     /// What tells of changes in the host's namespace.
     record Watches(NamespaceChanges links, TableWatch tables) {}
@@ -114,7 +114,7 @@ final class DriftCheck implements Closeable {
 
     /// Whether this node has changed nothing itself for a while.
     boolean isIdle() {
-        return System.nanoTime() - ownChange > TOGETHER.toNanos();
+        return System.nanoTime() - ownChange > BATCH_WINDOW.toNanos();
     }
 
     /// Prepares for an own change. It first repairs and reports what other programs have changed, because the own

@@ -21,14 +21,14 @@ import java.util.Set;
 final class OrphanedVethPairs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// Each sweep lists all veth pairs, and while tasks start, the callers ask for many sweeps per second.
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     private final Map<String, Stopwatch> firstSeen = new HashMap<>();
     private Optional<Stopwatch> sinceLook = Optional.empty();
 
     /// Removes the orphaned pairs that have existed for a while.
     void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
-        if (sinceLook.filter(since -> !since.hasReached(BETWEEN_LOOKS)).isEmpty()) {
+        if (sinceLook.filter(since -> !since.hasReached(SWEEP_INTERVAL)).isEmpty()) {
             sinceLook = Optional.of(Stopwatch.started());
             sweep(overlays, bridges, plans, TIMEOUT);
         }

@@ -26,11 +26,11 @@ import java.util.concurrent.locks.LockSupport;
 final class PeerMonitor implements Closeable {
     private static final System.Logger LOG = System.getLogger(PeerMonitor.class.getName());
     /// The time for replies. A host that has not replied gets the next request at once.
-    private static final Duration REPLY = Duration.ofMillis(300);
+    private static final Duration REPLY_TIMEOUT = Duration.ofMillis(300);
     /// Between a round with all replies and the next one.
     private static final Duration PAUSE = Duration.ofMillis(1700);
     /// Limits requests to a thousand per second; with many hosts a round takes longer.
-    private static final Duration PER_HOST = Duration.ofMillis(1);
+    private static final Duration TIME_PER_HOST = Duration.ofMillis(1);
 
     private final NetworkNamespace host;
     private final Runnable onChange;
@@ -77,7 +77,7 @@ final class PeerMonitor implements Closeable {
                 Set<InetAddress> hosts = monitored;
                 hosts.forEach(echoes::request);
                 ownAddress.begin();
-                LockSupport.parkNanos(atLeast(REPLY, hosts.size()).toNanos());
+                LockSupport.parkNanos(atLeast(REPLY_TIMEOUT, hosts.size()).toNanos());
                 missing.round(hosts, echoes.replies());
                 forgetHostsThatRefusePings();
                 update(missing.hosts());
@@ -117,7 +117,7 @@ final class PeerMonitor implements Closeable {
 
     private boolean isAlive(InetAddress there) {
         try (SocketChannel channel = host.enter(SocketChannel::open)) {
-            channel.socket().connect(new InetSocketAddress(there, PeerProbes.PORT), (int) REPLY.toMillis());
+            channel.socket().connect(new InetSocketAddress(there, PeerProbes.PORT), (int) REPLY_TIMEOUT.toMillis());
             return true;
         } catch (ConnectException refusal) {
             return SocketFailure.of(refusal) == SocketFailure.REFUSED;
@@ -127,7 +127,7 @@ final class PeerMonitor implements Closeable {
     }
 
     private static Duration atLeast(Duration desired, int hosts) {
-        Duration needed = PER_HOST.multipliedBy(hosts);
+        Duration needed = TIME_PER_HOST.multipliedBy(hosts);
         return needed.compareTo(desired) > 0 ? needed : desired;
     }
 

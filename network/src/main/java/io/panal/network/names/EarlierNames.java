@@ -16,7 +16,7 @@ public record EarlierNames(List<Zone> zones) {
     public static final EarlierNames NONE = new EarlierNames(List.of());
 
     /// Longer than a restart takes. An older name may lead to an address that another service has by now.
-    private static final Duration USABLE = Duration.ofMinutes(2);
+    private static final Duration VALIDITY = Duration.ofMinutes(2);
 
     public EarlierNames {
         zones = List.copyOf(zones);
@@ -49,7 +49,7 @@ public record EarlierNames(List<Zone> zones) {
         }
         try {
             Instant written = Files.getLastModifiedTime(file).toInstant();
-            return written.plus(USABLE).isAfter(Instant.now())
+            return written.plus(VALIDITY).isAfter(Instant.now())
                     ? Codec.BINARY.read(Files.readAllBytes(file), EarlierNames.class)
                     : NONE;
         } catch (Codec.Malformed damaged) {

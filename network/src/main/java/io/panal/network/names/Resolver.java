@@ -55,7 +55,7 @@ public final class Resolver implements Closeable {
     private static final Duration NAMES_TIMEOUT = Duration.ofMillis(4500);
     /// How long a new daemon without orders doubts other servers that do not know a name. The limit keeps their
     /// answers usable while no manager is reachable.
-    private static final Duration DOUBT = Duration.ofMinutes(1);
+    private static final Duration DOUBT_PERIOD = Duration.ofMinutes(1);
 
     private final Selector selector;
     private final UpstreamServers upstream;
@@ -339,7 +339,7 @@ public final class Resolver implements Closeable {
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
         ByteBuffer outside = askServers(client, query, datagram);
-        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < DOUBT.toNanos();
+        boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < DOUBT_PERIOD.toNanos();
         return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Server, Long> avoidedUntil) {
     private static final int PORT = 53;
     private static final int TIMEOUT_MILLIS = 2_000;
-    private static final Duration AVOIDED = Duration.ofSeconds(10);
+    private static final Duration AVOIDANCE_PERIOD = Duration.ofSeconds(10);
     /// The largest answer by UDP that RFC 6891, 6.2.5 suggests. A longer one is cut, and the client asks by TCP.
     static final int DATAGRAM_BYTES = 4096;
 
@@ -69,7 +69,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                 if (Thread.currentThread().isInterrupted()) {
                     return refused;
                 }
-                avoidedUntil.put(server, System.nanoTime() + AVOIDED.toNanos());
+                avoidedUntil.put(server, System.nanoTime() + AVOIDANCE_PERIOD.toNanos());
                 Resolver.LOG.log(
                         System.Logger.Level.DEBUG,
                         () -> "name server did not answer server=%s reason=%s".formatted(server.address(), unusable));

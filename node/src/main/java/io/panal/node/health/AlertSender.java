@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 final class AlertSender {
     private static final System.Logger LOG = System.getLogger(AlertSender.class.getName());
 
-    private static final Duration LOOK = Duration.ofSeconds(3);
-    private static final Duration STORE = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(3);
 
     private final ManagerRole role;
     private final long term;
@@ -45,7 +45,7 @@ final class AlertSender {
         try {
             for (Optional<Receiver> receiver = receiver(); receiver.isPresent(); receiver = receiver()) {
                 look(receiver.get());
-                Thread.sleep(LOOK);
+                Thread.sleep(POLL_INTERVAL);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -62,7 +62,7 @@ final class AlertSender {
     private synchronized void look(Receiver receiver) throws InterruptedException {
         List<Problem> listed = problems.get();
         // Slack takes one message a second.
-        for (int count = 0; count < LOOK.toSeconds(); count++) {
+        for (int count = 0; count < POLL_INTERVAL.toSeconds(); count++) {
             Optional<AlertMessage> due = plan.next(receiver, listed, uptime.elapsed());
             if (due.isEmpty() || deliver(receiver, due.get(), due.get()).isPresent()) {
                 break;
@@ -112,7 +112,7 @@ final class AlertSender {
             Secret stored = stale.get().secret();
             var update = new Command.UpdateSecret(
                     secret, stored.meta().version().index(), stored.spec().labels(), Optional.of(plan.state()));
-            Response _ = role.submit(update, STORE);
+            Response _ = role.submit(update, STORE_TIMEOUT);
         }
     }
 }

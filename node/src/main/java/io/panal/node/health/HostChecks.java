@@ -28,11 +28,11 @@ final class HostChecks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostChecks.class.getName());
 
     /// With the longest delay of [ConditionHistory], a fault is named within 30 s.
-    private static final Duration WHILE_WELL = Duration.ofSeconds(15);
+    private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(15);
 
-    private static final Duration WHILE_ILL = Duration.ofSeconds(2);
-    private static final Duration CHECK = Duration.ofSeconds(15);
-    private static final Duration FRESH = Duration.ofSeconds(5);
+    private static final Duration FAULTY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration CHECK_LIMIT = Duration.ofSeconds(15);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
     /// A look at one thing; it may block.
     interface Check {
@@ -71,7 +71,7 @@ final class HostChecks implements AutoCloseable {
     void awaitLook() throws InterruptedException {
         long seen = looked.count();
         lookSoon();
-        boolean _ = looked.await(seen, FRESH);
+        boolean _ = looked.await(seen, REFRESH_TIMEOUT);
     }
 
     private void run() {
@@ -88,7 +88,8 @@ final class HostChecks implements AutoCloseable {
                                 ? List.of()
                                 : history.after(found, Instant.now(), uptime.elapsed()));
                 boolean isWell = found.stream().allMatch(condition -> condition.severity() == Severity.NOTE);
-                boolean _ = asked.tryAcquire((isWell ? WHILE_WELL : WHILE_ILL).toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = asked.tryAcquire(
+                        (isWell ? HEALTHY_INTERVAL : FAULTY_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -97,7 +98,7 @@ final class HostChecks implements AutoCloseable {
 
     /// What cannot be checked twice in a row is not ok.
     private List<Condition> look(Kind kind, Check check) {
-        try (var _ = Waits.begin("checks", "the check of " + kind.word(), CHECK)) {
+        try (var _ = Waits.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
             List<Condition> found = check.look();
             failing.remove(kind);
             return found;

@@ -26,7 +26,7 @@ final class LeaderHealth {
     /// A list of a large swarm is used for so many times as long as it took to make.
     private static final int REUSE = 10;
     /// A quicker list is always made again.
-    private static final Duration COSTLY = Duration.ofMillis(200);
+    private static final Duration CACHE_THRESHOLD = Duration.ofMillis(200);
 
     private record Duty(long term, Id<Secret> receiver) {}
 
@@ -70,7 +70,8 @@ final class LeaderHealth {
         if (reused.isOver()) {
             Stopwatch took = Stopwatch.started();
             listed = Problems.of(seen);
-            boolean isCostly = took.hasReached(COSTLY) && seen.view().tasks().size() > 10_000;
+            boolean isCostly =
+                    took.hasReached(CACHE_THRESHOLD) && seen.view().tasks().size() > 10_000;
             reused = Deadline.after(isCostly ? took.elapsed().multipliedBy(REUSE) : Duration.ZERO);
         }
         return seen.view()

@@ -47,11 +47,11 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private static final System.Logger LOG = System.getLogger(NodeHealth.class.getName());
 
     /// Longer than an election.
-    private static final Duration LEADER = Duration.ofSeconds(4);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Duration TEST = Duration.ofSeconds(40);
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(40);
     /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
-    private static final Duration HOPELESS = Duration.ofMinutes(10);
+    private static final Duration FATAL_STALL = Duration.ofMinutes(10);
 
     private final Consumer<String> broken;
     private final ConditionHistory standing = new ConditionHistory();
@@ -97,7 +97,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     private Condition conditionOf(Waits.Late late) {
-        if (late.longest().compareTo(HOPELESS) > 0
+        if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
             broken.accept("%s: %s has taken %s".formatted(late.worker(), late.what(), late.longest()));
         }
@@ -175,7 +175,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
-        for (Deadline end = Deadline.after(LEADER); !end.isOver(); Thread.sleep(100)) {
+        for (Deadline end = Deadline.after(LEADER_TIMEOUT); !end.isOver(); Thread.sleep(100)) {
             try {
                 return new HealthQuestion.ListProblems()
                         .askOf(request -> role.askLeader(request, end.left()))
@@ -245,7 +245,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
-        return askLeader(new HealthQuestion.ShowScaling(service), LEADER)
+        return askLeader(new HealthQuestion.ShowScaling(service), LEADER_TIMEOUT)
                 .scaling()
                 .getBytes(StandardCharsets.UTF_8);
     }
@@ -263,8 +263,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public void testAlert(String receiver) throws IOException, InterruptedException {
-        String error =
-                askLeader(new HealthQuestion.TestReceiver(receiver), TEST).error();
+        String error = askLeader(new HealthQuestion.TestReceiver(receiver), TEST_TIMEOUT)
+                .error();
         if (!error.isEmpty()) {
             throw new HttpRefusal(502, error);
         }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class ContainerShutdown {
     private static final System.Logger LOG = System.getLogger(ContainerShutdown.class.getName());
     /// Stands for a grace period without limit. By default systemd forces a shutdown after 30 minutes.
-    private static final Duration ENDLESS = Duration.ofDays(1);
+    private static final Duration LONGEST_GRACE = Duration.ofDays(1);
 
     private ContainerShutdown() {}
 
@@ -28,7 +28,7 @@ public final class ContainerShutdown {
                 .toList();
         running.stream()
                 .map(container -> ContainerDetails.of(container).stopGrace())
-                .map(grace -> grace.isNegative() || grace.compareTo(ENDLESS) > 0 ? ENDLESS : grace)
+                .map(grace -> grace.isNegative() || grace.compareTo(LONGEST_GRACE) > 0 ? LONGEST_GRACE : grace)
                 .max(Duration::compareTo)
                 .ifPresent(announce);
         try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {

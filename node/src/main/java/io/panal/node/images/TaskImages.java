@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class TaskImages implements TaskWork.ImageSource {
     private static final System.Logger LOG = System.getLogger(TaskImages.class.getName());
     /// Tasks of one service start together, so a registry's answer for one of them is reused for the others.
-    private static final Duration SAME_ANSWER = Duration.ofSeconds(5);
+    private static final Duration CACHE_VALIDITY = Duration.ofSeconds(5);
 
     private final LocalImages local;
     private final ImageStore store;
@@ -37,7 +37,7 @@ public final class TaskImages implements TaskWork.ImageSource {
 
     private record Lookup(Stopwatch age, Optional<String> refusal) {
         boolean isFresh() {
-            return !age.hasReached(SAME_ANSWER);
+            return !age.hasReached(CACHE_VALIDITY);
         }
     }
 

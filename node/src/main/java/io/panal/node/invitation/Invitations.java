@@ -38,7 +38,7 @@ public final class Invitations implements Closeable {
     /// A host that began in time can still fetch the package, and one that comes late gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final OwnPackage ownPackage;
     private final Ticket.Issuer issuer;
@@ -105,7 +105,7 @@ public final class Invitations implements Closeable {
     /// promotion does not revive them.
     private void watch(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             lock.lock();
             try {
                 secrets.removeIf(this::hasEnded);

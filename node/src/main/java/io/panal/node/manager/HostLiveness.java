@@ -28,8 +28,8 @@ final class HostLiveness implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HostLiveness.class.getName());
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /// Longer than two unanswered TCP probes.
-    private static final Duration SILENCE = Duration.ofMillis(2_500);
-    private static final Duration ECHO = Duration.ofMillis(250);
+    private static final Duration SILENCE_LIMIT = Duration.ofMillis(2_500);
+    private static final Duration ECHO_WAIT = Duration.ofMillis(250);
 
     private final Id<Node> self;
     private final NodeConnections connections;
@@ -86,7 +86,7 @@ final class HostLiveness implements AutoCloseable {
     }
 
     private static boolean isSilent(NodeConnections.Peer peer) {
-        return peer.heard().compareTo(SILENCE) >= 0;
+        return peer.heard().compareTo(SILENCE_LIMIT) >= 0;
     }
 
     /// Repeats until all hosts have answered on their connections, or the connections are closed.
@@ -102,7 +102,7 @@ final class HostLiveness implements AutoCloseable {
                         asking.request(peer.address());
                     }
                 }
-                LockSupport.parkNanos(this, ECHO.toNanos());
+                LockSupport.parkNanos(this, ECHO_WAIT.toNanos());
                 asking.replies().forEach(address -> echoes.put(address, Stopwatch.started()));
                 Map<Id<Node>, Duration> answered = answered(peers, echoes);
                 listener.accept(answered);
@@ -110,7 +110,7 @@ final class HostLiveness implements AutoCloseable {
             }
         }
         listener.accept(answered(peers(sockets), echoes));
-        longest.values().removeIf(ago -> ago.compareTo(SILENCE) < 0);
+        longest.values().removeIf(ago -> ago.compareTo(SILENCE_LIMIT) < 0);
         longest.forEach((node, ago) ->
                 LOG.log(Level.INFO, () -> "host does not answer node=%s for=%d ms".formatted(node, ago.toMillis())));
     }

@@ -51,8 +51,8 @@ import java.util.function.UnaryOperator;
 public final class ManagerRole implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
 
-    private static final Duration VOTES_FIRST = Duration.ofMillis(1500);
-    private static final Duration DEMOTION_LOOK = Duration.ofMillis(50);
+    private static final Duration ELECTION_WAIT = Duration.ofMillis(1500);
+    private static final Duration DEMOTION_WAIT = Duration.ofMillis(50);
 
     private final Id<Node> self;
     private final ClusterState state = new ClusterState();
@@ -254,7 +254,7 @@ public final class ManagerRole implements AutoCloseable {
     public void announce() {
         Thread _ = Thread.ofVirtual().name("announce-soon").start(() -> {
             try {
-                boolean _ = await(() -> leader().isPresent(), VOTES_FIRST);
+                boolean _ = await(() -> leader().isPresent(), ELECTION_WAIT);
                 links.announce(consensus(), generations);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -292,7 +292,7 @@ public final class ManagerRole implements AutoCloseable {
     /// would be left without a majority. A removed member gets no more entries, so its node tells it.
     private boolean hasLeft(Id<Node> node, Deadline end) throws InterruptedException {
         while (!state.await(
-                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_LOOK)) {
+                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_WAIT)) {
             if (end.isOver()) {
                 return false;
             }

@@ -73,7 +73,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     public static final String COMMITS = "log";
 
-    private static final Duration COMMIT = Duration.ofSeconds(5);
+    private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
@@ -601,7 +601,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 Stopwatch begin = Stopwatch.started();
                 Duration ahead = Duration.between(Instant.now(), changes.at());
                 stamp = new Stamp(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
-                Waits.Work committing = Waits.begin(COMMITS, "a commit", COMMIT);
+                Waits.Work committing = Waits.begin(COMMITS, "a commit", COMMIT_LIMIT);
                 commit = Optional.of(committing);
                 log.submit(term, state.entryOf(changes), outcome -> {
                     committing.close();

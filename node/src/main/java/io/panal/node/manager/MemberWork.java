@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /// Observes the log's members for the leader's actor, and changes them on its orders.
 final class MemberWork {
     private static final System.Logger LOG = System.getLogger(MemberWork.class.getName());
-    private static final Duration ROLL_CALL = Duration.ofSeconds(4);
+    private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(4);
 
     private final Supplier<Optional<Consensus>> log;
     private final Consumer<ManagerEvent> actor;
@@ -57,7 +57,7 @@ final class MemberWork {
     }
 
     private Set<Id<Node>> callRoll(List<Id<Node>> members) throws InterruptedException {
-        Set<Id<Node>> present = log.get().orElseThrow().callRoll(members, ROLL_CALL);
+        Set<Id<Node>> present = log.get().orElseThrow().callRoll(members, ROLL_CALL_TIMEOUT);
         Voters _ = observe();
         return present;
     }
@@ -90,7 +90,7 @@ final class MemberWork {
     private ChangeResult add(Consensus consensus, Member joiner, int key) throws InterruptedException {
         try {
             // Ratis would try for half a minute, and refuse all other changes meanwhile.
-            joiner.probe(ROLL_CALL);
+            joiner.probe(ROLL_CALL_TIMEOUT);
         } catch (IOException closed) {
             failures.put(
                     joiner.nodeId(),

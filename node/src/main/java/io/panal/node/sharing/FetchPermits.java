@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The leader's permits for other nodes to fetch pieces from this one; each can be used once.
 final class FetchPermits {
-    private static final Duration VALID = Duration.ofMinutes(1);
+    private static final Duration VALIDITY = Duration.ofMinutes(1);
     /// If a node requests more permits than it uses, it loses the oldest.
     private static final int MOST_OF_ONE_NODE = 200;
 
@@ -29,7 +29,7 @@ final class FetchPermits {
             if (ofNode.size() >= MOST_OF_ONE_NODE) {
                 open.remove(ofNode.getFirst());
             }
-            open.add(new Permit(node, piece, Deadline.after(VALID)));
+            open.add(new Permit(node, piece, Deadline.after(VALIDITY)));
             news.signalAll();
         } finally {
             lock.unlock();

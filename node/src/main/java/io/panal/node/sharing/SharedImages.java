@@ -39,7 +39,7 @@ import java.util.function.LongFunction;
 public final class SharedImages implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SharedImages.class.getName());
     /// Usually there is another leader before that.
-    private static final Duration LEADERLESS = Duration.ofSeconds(10);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     /// Even names of the greatest length stay below the leader's limit for a message.
     private static final int KEYS_AT_ONCE = 400;
@@ -336,7 +336,7 @@ public final class SharedImages implements AutoCloseable {
             throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            Deadline found = Deadline.after(LEADERLESS);
+            Deadline found = Deadline.after(LEADER_TIMEOUT);
             while (membership.isPresent() && (session > 0 || !found.isOver())) {
                 if (session == 0) {
                     boolean _ = changed.await(found.left().toNanos(), TimeUnit.NANOSECONDS);
@@ -347,7 +347,7 @@ public final class SharedImages implements AutoCloseable {
                 if (response.isPresent()) {
                     return response.map(kind::cast);
                 }
-                found = Deadline.after(LEADERLESS);
+                found = Deadline.after(LEADER_TIMEOUT);
             }
             return Optional.empty();
         } finally {

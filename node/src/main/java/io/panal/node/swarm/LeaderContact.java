@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 final class LeaderContact {
     /// A manager's node asks only the leader that its log names, and nobody during an election, in which each
     /// handshake delays the votes. After this time it asks all, in case its log no longer advances.
-    private static final Duration TRUSTS_LOG = Duration.ofSeconds(5);
+    private static final Duration LOG_TRUST_PERIOD = Duration.ofSeconds(5);
 
-    private static final Duration SEEKS = Duration.ofSeconds(10);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /// @param leader host:port of the last session's manager
     /// @param otherHost the address of a living host with this node's identity
@@ -39,7 +39,7 @@ final class LeaderContact {
     private boolean isOpen;
     private Optional<String> otherHost = Optional.empty();
     private Optional<Deadline> seeks = Optional.empty();
-    private Deadline trustsLog = Deadline.after(TRUSTS_LOG);
+    private Deadline trustsLog = Deadline.after(LOG_TRUST_PERIOD);
 
     /// @param changed must not block
     LeaderContact(List<String> managers, Runnable changed) {
@@ -65,14 +65,14 @@ final class LeaderContact {
     /// The agent starts, or its session has ended.
     synchronized void seek() {
         if (isOpen || seeks.isEmpty()) {
-            seeks = Optional.of(Deadline.after(SEEKS));
+            seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
             leaderChanged();
         }
         isOpen = false;
     }
 
     synchronized void leaderChanged() {
-        trustsLog = Deadline.after(TRUSTS_LOG);
+        trustsLog = Deadline.after(LOG_TRUST_PERIOD);
     }
 
     synchronized boolean trustsLog() {
@@ -92,7 +92,7 @@ final class LeaderContact {
     }
 
     synchronized void refused(Downward.Taken taken) {
-        seeks = Optional.of(Deadline.after(SEEKS));
+        seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
         otherHost = otherHost.or(() -> taken.isAlive() ? Optional.of(taken.address()) : Optional.empty());
         changed.run();
     }

@@ -18,7 +18,7 @@ public final class SwarmEngines implements NodeEngines {
     static final String KIND = "engine";
     private static final System.Logger LOG = System.getLogger(SwarmEngines.class.getName());
     private static final int PIECE_BYTES = 32 << 10;
-    private static final Duration PROBE = Duration.ofSeconds(2);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
     private final SwarmNode swarm;
     private final Path localSocket;
@@ -85,7 +85,7 @@ public final class SwarmEngines implements NodeEngines {
         /// Returns after [#stop].
         synchronized void send() throws IOException, InterruptedException {
             while (!isStopped) {
-                wait(PROBE.toMillis());
+                wait(PROBE_INTERVAL.toMillis());
                 if (!isStopped) {
                     stream.send(new byte[0]);
                 }

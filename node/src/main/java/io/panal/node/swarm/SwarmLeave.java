@@ -19,7 +19,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
     private static final System.Logger LOG = System.getLogger(SwarmLeave.class.getName());
     private static final String LOCKED =
             "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
-    private static final Duration DEMOTION_NEWS = Duration.ofSeconds(2);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FAREWELL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(30);
@@ -28,7 +28,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
     void run() throws IOException, InterruptedException {
         Optional<ManagerRole> manager = membership.inside().flatMap(ActiveMembership::manager);
         if (!isForced && manager.isPresent()) {
-            boolean _ = isBeingDemoted() || manager.get().catchUp(DEMOTION_NEWS);
+            boolean _ = isBeingDemoted() || manager.get().catchUp(CATCH_UP_TIMEOUT);
             if (!membership.await(_ -> !isBeingDemoted(), DEMOTION_TIMEOUT)) {
                 throw new HttpRefusal(
                         503,

@@ -38,7 +38,7 @@ public final class SwarmLogs implements TaskLogs {
     private static final String NO_LINE = "the node sent something that is no line of a log";
     /// The last second of the year 9999.
     private static final long LAST_SECOND = 253_402_300_799L;
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final SwarmNode swarm;
     private final Containers containers;
@@ -80,7 +80,7 @@ public final class SwarmLogs implements TaskLogs {
                 && container
                         .filter(found -> found.state() instanceof ContainerState.Created)
                         .isPresent()) {
-            Thread.sleep(LOOK_AGAIN);
+            Thread.sleep(POLL_INTERVAL);
             container = containers.find(request.container());
         }
         if (container.isPresent()) {

@@ -43,8 +43,8 @@ import java.util.function.Predicate;
 /// after each step and event, and by a timer. Its steps block, so it has an executor instead of a mailbox.
 final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
-    private static final Duration WHILE_WAITING = Duration.ofMillis(500);
-    private static final Duration WHILE_SETTLED = Duration.ofSeconds(10);
+    private static final Duration WAITING_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     sealed interface State {
@@ -202,11 +202,11 @@ final class SwarmMembership implements AutoCloseable {
             } else {
                 boolean isConnected =
                         status.facts().stream().allMatch(facts -> facts.session() == NodeFacts.Session.OPEN);
-                lookAfter(status.next() == Wait.NOTHING && isConnected ? WHILE_SETTLED : WHILE_WAITING);
+                lookAfter(status.next() == Wait.NOTHING && isConnected ? SETTLED_INTERVAL : WAITING_INTERVAL);
             }
         } catch (IOException failed) {
             LOG.log(WARNING, "could not examine this host, trying again reason=" + failed);
-            lookAfter(WHILE_SETTLED);
+            lookAfter(SETTLED_INTERVAL);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error invariant) {

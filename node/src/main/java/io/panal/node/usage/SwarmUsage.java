@@ -34,8 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class SwarmUsage {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT_PER_NODE = Duration.ofMillis(5);
-    private static final Duration KEPT = Duration.ofSeconds(5);
-    private static final Duration KEPT_PER_NODE = Duration.ofMillis(250);
+    private static final Duration RETENTION = Duration.ofSeconds(5);
+    private static final Duration RETENTION_PER_NODE = Duration.ofMillis(250);
     private static final int MOST_KEPT = 32;
 
     /// In a larger swarm, only nodes with a listed task are asked about a service.
@@ -72,7 +72,9 @@ public final class SwarmUsage {
                 }
                 response.json = Codec.JSON.write(json);
                 response.untilNanos = System.nanoTime()
-                        + KEPT.plus(KEPT_PER_NODE.multipliedBy(nodes.size())).toNanos();
+                        + RETENTION
+                                .plus(RETENTION_PER_NODE.multipliedBy(nodes.size()))
+                                .toNanos();
             }
             return response.json;
         } finally {

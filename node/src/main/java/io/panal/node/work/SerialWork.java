@@ -20,7 +20,7 @@ final class SerialWork implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialWork.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LATE = Duration.ofSeconds(20);
+    private static final Duration LATE_AFTER = Duration.ofSeconds(20);
 
     private final String name;
     private final ScheduledThreadPoolExecutor thread;
@@ -47,7 +47,7 @@ final class SerialWork implements AutoCloseable {
     void performAfter(Duration pause, Runnable work) {
         var _ = thread.schedule(
                 LastingThreads.guarded(() -> {
-                    try (var _ = Waits.begin(name, "a change", LATE)) {
+                    try (var _ = Waits.begin(name, "a change", LATE_AFTER)) {
                         work.run();
                     }
                 }),
@@ -61,7 +61,7 @@ final class SerialWork implements AutoCloseable {
     <T> T await(Callable<T> work) throws IOException, InterruptedException {
         try {
             return thread.submit(() -> {
-                        try (var _ = Waits.begin(name, "a task's attachment", LATE)) {
+                        try (var _ = Waits.begin(name, "a task's attachment", LATE_AFTER)) {
                             return work.call();
                         }
                     })

@@ -228,8 +228,8 @@ class VolumeBackupsTest extends OnOneEngine {
                 cd disk/tree; btrfs subvolume create _data; echo row >_data/file; btrfs subvolume create _data/inner""");
         Path disk = host.directory.resolve("disk");
         try {
-            var there =
-                    new VolumeBackups(host.containers, disk.resolve("work"), setup(RESTIC, 45), VolumeBackups.SILENCE);
+            var there = new VolumeBackups(
+                    host.containers, disk.resolve("work"), setup(RESTIC, 45), VolumeBackups.SILENCE_LIMIT);
             Path data = disk.resolve("tree/_data");
             assertThatThrownBy(() -> backUp(there, data, repository, settings()))
                     .hasMessageContaining("subvolume inner");

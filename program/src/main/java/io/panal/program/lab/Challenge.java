@@ -28,7 +28,7 @@ final class Challenge {
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     /// Each look starts programs, which take processor time from the tasks that are awaited.
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final LabSite site;
     private final Console console;
@@ -201,7 +201,7 @@ final class Challenge {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
                         .formatted(TIMEOUT.toSeconds(), what, line, ran.output().strip()));
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             ran = sh(line);
         }
     }

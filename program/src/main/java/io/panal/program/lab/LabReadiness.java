@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 /// started, perhaps by an interrupted run of the lab, may need some time.
 record LabReadiness(Supplier<LabCommands.Ran> standing) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.Ran ran = standing.get();
         while (!isSettled(ran) && !deadline.isOver()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             ran = standing.get();
         }
         if (!ran.isWell()) {

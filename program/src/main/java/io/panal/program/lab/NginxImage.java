@@ -19,7 +19,7 @@ record NginxImage(LabSite site) {
     private static final String NAME = "nginx";
     private static final String DESCRIPTION = "org.opencontainers.image.description";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration REMINDER = Duration.ofSeconds(20);
+    private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(20);
 
     /// Waits until the mirror has the image.
     ///
@@ -51,7 +51,7 @@ record NginxImage(LabSite site) {
                     throw busy;
                 }
                 // The mirror holds each request for some seconds.
-                if (waited.hasReached(REMINDER.multipliedBy(told))) {
+                if (waited.hasReached(REMINDER_INTERVAL.multipliedBy(told))) {
                     progress.accept(
                             told++ == 0
                                     ? "it gets nginx from there or, if that does not answer, makes it from Debian's packages ..."

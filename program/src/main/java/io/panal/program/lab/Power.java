@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Switches the lab's machines off and on, without changing the swarm and its services.
 record Power(LabSite site) {
-    private static final Duration STANDSTILL = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
     /// Each look costs a TLS handshake on both sides, on processors that the machines need.
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     int stop() throws CommandFailure {
         List<String> running = machines("Running");
@@ -39,14 +39,14 @@ record Power(LabSite site) {
         String first = LabSite.MANAGERS.getFirst();
         String address = LabCommands.must(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
                 .strip();
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         LabCommands.Ran nodes = LabCommands.docker(site, first, address, "node", "ls");
         while (!nodes.isWell() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
             if (timeout.isOver(nodes.output())) {
                 throw CommandFailure.because("the machines are on, but the swarm is still incomplete %s:\n%s"
                         .formatted(timeout.spent(), nodes.output().strip()));
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             nodes = LabCommands.docker(site, first, address, "node", "ls");
         }
         say(nodes.output().strip());

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 
 /// The lab's registry: a process on this host that outlives the command that started it.
 record RegistryProcess(LabSite site) {
-    private static final Duration STANDSTILL = Duration.ofSeconds(20);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
-    private static final Duration CONNECT = Duration.ofMillis(500);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
     /// The process runs `panal lab registry ADDRESS DIRECTORY`.
     static int serve(List<String> words) throws CommandFailure, IOException {
@@ -90,19 +90,20 @@ record RegistryProcess(LabSite site) {
 
     /// @return false if it has ended or makes no progress
     private boolean awaitListening(ProcessHandle process) {
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive() || timeout.isOver(ProcessActivity.of(process))) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return true;
     }
 
     boolean isListening() {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(site.address(), LabSite.REGISTRY_PORT), (int) CONNECT.toMillis());
+            socket.connect(
+                    new InetSocketAddress(site.address(), LabSite.REGISTRY_PORT), (int) CONNECT_TIMEOUT.toMillis());
             return true;
         } catch (IOException _) {
             return false;

@@ -8,13 +8,13 @@ import java.util.function.Function;
 
 /// Waits until the wanted number of tasks is running.
 record TaskWait(Function<String[], LabCommands.Ran> docker) {
-    private static final Duration STANDSTILL = Duration.ofMinutes(2);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
     /// Each look costs a TLS handshake on both sides, on processors that the machines need.
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     /// @throws CommandFailure if no further task runs for two minutes; the message says what delays the tasks
     void await(String service, int tasks) throws CommandFailure {
-        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         String replicas = "";
         while (!timeout.isOver(replicas)) {
             LabCommands.Ran ran = docker.apply(
@@ -23,7 +23,7 @@ record TaskWait(Function<String[], LabCommands.Ran> docker) {
             if (replicas.startsWith(tasks + "/" + tasks)) {
                 return;
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         throw CommandFailure.because("not all %d tasks of %s run %s:\n%s"
                 .formatted(

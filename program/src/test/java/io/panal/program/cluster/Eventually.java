@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 final class Eventually {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
     /// Each check costs the tested system something, also one that asks the API as [Place#panal] does.
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private Eventually() {}
 
@@ -52,7 +52,7 @@ final class Eventually {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         T seen = look.get();
         while (!matches.test(seen) && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             seen = look.get();
         }
         return seen;

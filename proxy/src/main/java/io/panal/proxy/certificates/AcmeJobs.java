@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// @param view the state from which the plan was made; it has an [Issuer]
 record AcmeJobs(View view, CertificateIssuer.Log log) {
     private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
-    private static final Duration AFTER_FAILED_INQUIRY = Duration.ofHours(1);
+    private static final Duration INQUIRY_RETRY_DELAY = Duration.ofHours(1);
 
     /// An authority that wants each new certificate renewed at once must not get orders in a loop.
     private static final Duration YOUNGEST_RENEWAL = Duration.ofMinutes(10);
@@ -139,7 +139,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                     () -> "the authority did not say when to renew reason="
                             + Printable.line(String.valueOf(failed.getMessage())));
             return new Certificate.Renewal(
-                    issued.renewal().at(), Optional.of(Instant.now().plus(AFTER_FAILED_INQUIRY)));
+                    issued.renewal().at(), Optional.of(Instant.now().plus(INQUIRY_RETRY_DELAY)));
         }
     }
 

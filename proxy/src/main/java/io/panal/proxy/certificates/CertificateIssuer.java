@@ -31,7 +31,7 @@ public final class CertificateIssuer implements AutoCloseable {
     /// The plan has times of day, and the clock may be set.
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private static final int ORDERS_AT_ONCE = 8;
 
@@ -128,7 +128,7 @@ public final class CertificateIssuer implements AutoCloseable {
                     .orElse(LONGEST_PAUSE);
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "could not store certificates, trying again reason=" + failed.getMessage());
-            Thread.sleep(AFTER_FAILURE);
+            Thread.sleep(RETRY_DELAY);
             return Duration.ZERO;
         }
     }
@@ -188,7 +188,7 @@ public final class CertificateIssuer implements AutoCloseable {
                 LOG.log(
                         WARNING,
                         () -> "an order was interrupted, trying again host=%s reason=%s".formatted(host, failed));
-                Thread.sleep(AFTER_FAILURE);
+                Thread.sleep(RETRY_DELAY);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -20,8 +20,8 @@ import org.xbill.DNS.Name;
 /// @param providers the providers, by the zones in the settings
 record DnsChallenges(Map<String, DnsProvider> providers) {
     private static final System.Logger LOG = System.getLogger(DnsChallenges.class.getName());
-    private static final Duration SPREADING = Duration.ofMinutes(3);
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     static DnsChallenges of(View view) throws IOException {
         Map<String, DnsProvider> providers = new TreeMap<>();
@@ -63,14 +63,14 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         var lookups = new DnsLookups(provider.server());
         Name zone = zone(record, lookups);
         provider.add(zone, record);
-        Deadline end = Deadline.after(SPREADING);
+        Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
         for (InetSocketAddress server : lookups.serversOf(zone)) {
             while (DnsLookups.lacks(server, record)) {
                 if (end.isOver()) {
                     throw new IOException("the name server %s still lacks the record %s after %d minutes"
-                            .formatted(server.getHostString(), record.name(), SPREADING.toMinutes()));
+                            .formatted(server.getHostString(), record.name(), PROPAGATION_TIMEOUT.toMinutes()));
                 }
-                Thread.sleep(LOOK_AGAIN);
+                Thread.sleep(POLL_INTERVAL);
             }
         }
     }

@@ -99,7 +99,7 @@ final class LocalAuthority {
                         issuer,
                         new X500Name("O=Panal route"),
                         keys.getPublic(),
-                        now.minus(CertificatePlan.BACKDATED),
+                        now.minus(CertificatePlan.BACKDATING),
                         now.plus(CertificatePlan.LOCAL_VALIDITY))
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))

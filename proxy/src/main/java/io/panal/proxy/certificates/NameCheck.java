@@ -27,9 +27,9 @@ record NameCheck(String host, View view) {
     /// With a swarm's first route, HAProxy is still starting.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    private static final Duration SPREADING = Duration.ofSeconds(3);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(3);
     private static final int NODES_ASKED_MAX = 32;
 
     private enum Reply {
@@ -77,7 +77,7 @@ record NameCheck(String host, View view) {
 
     /// Gives the nodes a moment to get a token with their orders. They get them together, so a few speak for all.
     void awaitNodes(String token) throws InterruptedException {
-        Deadline end = Deadline.after(SPREADING);
+        Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
         List<Callable<Reply>> questions = view.nodes().all().stream()
                 .filter(node -> !node.isDown())
                 .limit(NODES_ASKED_MAX)
@@ -92,7 +92,7 @@ record NameCheck(String host, View view) {
     private Reply await(InetAddress address, String token, Deadline end) throws InterruptedException {
         Reply reply = ask(address, token);
         while (reply != Reply.RIGHT && !end.isOver()) {
-            Thread.sleep(LOOK_AGAIN);
+            Thread.sleep(POLL_INTERVAL);
             reply = ask(address, token);
         }
         return reply;

@@ -28,7 +28,7 @@ final class HaproxyProcess {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration IDLE_SILENCE = Duration.ofSeconds(20);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
 
     private final HaproxyFiles files;
@@ -220,7 +220,7 @@ final class HaproxyProcess {
                 .process()
                 .filter(process -> process.pid() == started.pid())
                 .isEmpty()) {
-            if (started.waitFor(LOOK_AGAIN)) {
+            if (started.waitFor(POLL_INTERVAL)) {
                 String alerts = Files.readAllLines(files.messages(), StandardCharsets.ISO_8859_1).stream()
                         .filter(line -> !line.startsWith("[NOTICE]") && !line.startsWith("[WARNING]"))
                         .collect(Collectors.joining(" "));
@@ -248,7 +248,7 @@ final class HaproxyProcess {
         processes.forEach(ProcessHandle::destroyForcibly);
         Deadline end = Deadline.after(STOP_TIMEOUT);
         while (processes.stream().anyMatch(this::isOurs) && !end.isOver()) {
-            Thread.sleep(LOOK_AGAIN);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

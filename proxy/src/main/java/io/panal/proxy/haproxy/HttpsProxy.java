@@ -32,12 +32,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /// On a node that has never had a route it has no thread, and no files.
 public final class HttpsProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpsProxy.class.getName());
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
-    private static final Duration LOOK_AGAIN_WHILE_DRAINING = Duration.ofMillis(25);
-    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(25);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     /// How long a task may finish its requests before it gets its stop signal. The leader waits 15 s for a node.
-    private static final Duration DRAIN = Duration.ofSeconds(10);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final HaproxyFiles files;
     private final AccessLog log;
@@ -104,7 +104,7 @@ public final class HttpsProxy implements AutoCloseable {
         var done = new CountDownLatch(1);
         order(NetworkOrders.NONE, done::countDown);
         try {
-            boolean _ = done.await(2 * DRAIN.toSeconds(), TimeUnit.SECONDS);
+            boolean _ = done.await(2 * DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while HAProxy stopped");
@@ -169,19 +169,19 @@ public final class HttpsProxy implements AutoCloseable {
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> desired = Optional.empty();
         private Optional<Deadline> retry = Optional.empty();
-        private Deadline tidying = Deadline.after(RETRY);
+        private Deadline tidying = Deadline.after(RETRY_DELAY);
         private boolean isOpen;
 
         void run() throws InterruptedException {
             while (true) {
                 openFirewall();
-                Optional<Order> order = take(drains.isEmpty() ? LOOK_AGAIN : LOOK_AGAIN_WHILE_DRAINING);
+                Optional<Order> order = take(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
                 desired = order.map(Order::sites).or(() -> desired);
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
-                order.ifPresent(
-                        current -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), current.done())));
+                order.ifPresent(current ->
+                        drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 acknowledge();
                 tidy();
                 isSilent = isOpen && haproxy.isSilent();
@@ -202,14 +202,16 @@ public final class HttpsProxy implements AutoCloseable {
                 }
                 applied = haproxy.layout();
                 // Without orders and without a known layout, nothing can start.
-                retry = isNeeded() && !haproxy.isRunning() ? Optional.of(Deadline.after(RETRY)) : Optional.empty();
+                retry = isNeeded() && !haproxy.isRunning()
+                        ? Optional.of(Deadline.after(RETRY_DELAY))
+                        : Optional.empty();
                 report(
                         haproxy.refusedHosts().isEmpty()
                                 ? ""
                                 : "HAProxy cannot load the certificate of %s: the daemon's log says why"
                                         .formatted(String.join(", ", haproxy.refusedHosts())));
             } catch (IOException | IllegalArgumentException failed) {
-                retry = Optional.of(Deadline.after(RETRY));
+                retry = Optional.of(Deadline.after(RETRY_DELAY));
                 report("this node does not serve its routes: " + failed.getMessage());
             }
             return gone;
@@ -245,7 +247,7 @@ public final class HttpsProxy implements AutoCloseable {
 
         private void tidy() {
             if (isOpen && tidying.isOver()) {
-                tidying = Deadline.after(RETRY);
+                tidying = Deadline.after(RETRY_DELAY);
                 try {
                     haproxy.tidy();
                     log.rotate();

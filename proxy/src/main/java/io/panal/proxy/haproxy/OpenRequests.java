@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 ///
 /// @param namespace the task's namespace
 public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supplier<NetworkOrders> orders) {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /// Waits for their end, but leaves the task the default grace period for its stop signal.
     ///
@@ -33,7 +33,7 @@ public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supp
         while (left.compareTo(ContainerSpec.DEFAULT_GRACE) > 0
                 && !Thread.currentThread().isInterrupted()
                 && exist()) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             left = grace.minus(waited.elapsed());
         }
         // A negative period would never end.

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /// HAProxy's statistics have the requests that have reached a task. For those that wait for one, `routes.lua`
 /// sends the line `BACKEND COUNT` at the first, and then once a second.
 public final class RequestCounter {
-    private static final Duration REMEMBERED = Duration.ofMillis(2500);
+    private static final Duration RETENTION = Duration.ofMillis(2500);
     private static final Pattern WAITING = Pattern.compile("b([0-9]{1,6}) ([0-9]{1,6})");
 
     private final HaproxySocket socket;
@@ -68,7 +68,7 @@ public final class RequestCounter {
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
             Waiting previous =
-                    waiting.put(target, new Waiting(Integer.parseInt(parts.group(2)), Deadline.after(REMEMBERED)));
+                    waiting.put(target, new Waiting(Integer.parseInt(parts.group(2)), Deadline.after(RETENTION)));
             if (previous == null || previous.forgotten().isOver()) {
                 listener.run();
             }

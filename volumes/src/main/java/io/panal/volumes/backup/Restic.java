@@ -30,9 +30,9 @@ public final class Restic implements Closeable {
     /// What a restore leaves free on a node's disk.
     static final long RESERVE_BYTES = 64 << 20;
 
-    private static final Duration LOOK = Duration.ofMillis(200);
-    private static final Duration AGAIN = Duration.ofSeconds(3);
-    private static final Duration STUCK = Duration.ofMinutes(15);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(15);
 
     /// Parsed JSON can take twenty times as much memory as its text.
     private static final long RESPONSE_BYTES = Runtime.getRuntime().maxMemory() / 64;
@@ -158,10 +158,11 @@ public final class Restic implements Closeable {
                 String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
                 return;
             } catch (Failure failure) {
-                if (failure.kind != ResticFailure.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
+                if (failure.kind != ResticFailure.SILENT
+                        || deadline.left().compareTo(RETRY_DELAY.multipliedBy(2)) < 0) {
                     throw failure;
                 }
-                Thread.sleep(AGAIN);
+                Thread.sleep(RETRY_DELAY);
             }
         }
     }
@@ -356,7 +357,7 @@ public final class Restic implements Closeable {
 
     private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
         try (ResticProcess restic = start(words, directory)) {
-            while (!restic.await(LOOK)) {
+            while (!restic.await(POLL_INTERVAL)) {
                 refuseLasting(restic);
                 if (deadline.isOver()) {
                     throw new Failure(ResticFailure.SILENT, restic.errors());
@@ -380,9 +381,9 @@ public final class Restic implements Closeable {
     /// Waits as long as restic moves data. While it does not, a second restic asks whether the repository answers.
     private void watch(ResticProcess restic, LongConsumer written) throws IOException, InterruptedException {
         Duration quiet = setup.silence().dividedBy(3);
-        var stuck = new StallDeadline(STUCK, () -> restic.movedBytes() >> 18);
+        var stuck = new StallDeadline(STALL_TIMEOUT, () -> restic.movedBytes() >> 18);
         var idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
-        while (!restic.await(LOOK)) {
+        while (!restic.await(POLL_INTERVAL)) {
             refuseLasting(restic);
             written.accept(restic.writtenBytes());
             if (stuck.isOver()) {

@@ -20,9 +20,9 @@ import java.util.Optional;
 /// @param note see [VolumeCommands#endLeftover]
 record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running trial, DurableFile note) {
     /// A database may have to recover first.
-    private static final Duration START = Duration.ofMinutes(3);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     /// Then a healthy service has had its chance.
-    private static final Duration WHILE_HEALTHY = Duration.ofSeconds(15);
+    private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -59,8 +59,8 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
 
     /// A database may listen before it is ready.
     private void repeat(VolumeUsers.Work work) throws IOException, InterruptedException {
-        Deadline end = Deadline.after(START);
-        Deadline healthy = Deadline.after(WHILE_HEALTHY);
+        Deadline end = Deadline.after(START_TIMEOUT);
+        Deadline healthy = Deadline.after(HEALTHY_TIMEOUT);
         while (true) {
             try {
                 work.run();
@@ -75,7 +75,7 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
                 }
                 healthy = running.stream().allMatch(container -> is(container, Health.Status.HEALTHY))
                         ? healthy
-                        : Deadline.after(WHILE_HEALTHY);
+                        : Deadline.after(HEALTHY_TIMEOUT);
                 if (end.isOver()
                         || healthy.isOver()
                         || running.stream().allMatch(container -> is(container, Health.Status.UNHEALTHY))) {

@@ -37,7 +37,7 @@ public final class VolumeBackups {
     static final String DUMP = "dump";
 
     /// How long a volume's command may go on without output.
-    public static final Duration SILENCE = Duration.ofMinutes(5);
+    public static final Duration SILENCE_LIMIT = Duration.ofMinutes(5);
 
     private final Containers containers;
     private final Path root;
@@ -61,7 +61,7 @@ public final class VolumeBackups {
     private record Piece(Part part, Method method, Restic restic, Workplace work) {}
 
     /// @param root an own directory on the volumes' file system
-    /// @param silence usually [#SILENCE]
+    /// @param silence usually [#SILENCE_LIMIT]
     public VolumeBackups(Containers containers, Path root, Restic.Setup setup, Duration silence) {
         this.containers = containers;
         this.root = root;

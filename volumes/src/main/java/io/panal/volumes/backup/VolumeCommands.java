@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class VolumeCommands {
     private static final int NOT_FOUND = 127;
     private static final int KEPT_CHARACTERS = 300;
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final Containers containers;
     private final VolumeUsers users;
@@ -183,7 +183,7 @@ final class VolumeCommands {
     private void watch(Execution execution, AtomicLong printed, AtomicBoolean hung) {
         try {
             for (var stall = new StallDeadline(silence, printed::get); !stall.isOver(); ) {
-                Thread.sleep(LOOK);
+                Thread.sleep(POLL_INTERVAL);
             }
             hung.set(true);
             kill(execution.pid());

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /// volumes, `.incoming` has the copies of transfers, and `.removed` names the volumes that users have removed.
 public final class VolumeCopies {
     private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
     static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
     private static final String CLAIM = "claim";
@@ -287,7 +287,7 @@ public final class VolumeCopies {
             next += "x";
         }
         if (isMoved) {
-            file(name, EXPIRY).save(Codec.JSON.write(new Expiry(next, now.plus(KEPT))));
+            file(name, EXPIRY).save(Codec.JSON.write(new Expiry(next, now.plus(RETENTION))));
         }
         volumes.rename(name, next);
         thaw(next);
@@ -335,7 +335,7 @@ public final class VolumeCopies {
                 boolean isKept = (kind.equals(".removed") || isWhole(left))
                         && Files.getLastModifiedTime(left)
                                 .toInstant()
-                                .plus(KEPT)
+                                .plus(RETENTION)
                                 .isAfter(Instant.now());
                 if (!isKept && !isNeeded.test(left)) {
                     Files.deleteIfExists(left.resolve(kind.equals(".removed") ? "" : WHOLE));

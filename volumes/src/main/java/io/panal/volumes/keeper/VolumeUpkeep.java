@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 /// their own.
 final class VolumeUpkeep {
     private static final System.Logger LOG = System.getLogger(VolumeUpkeep.class.getName());
-    private static final Duration SOON = Duration.ofSeconds(2);
-    private static final Duration SELDOM = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     /// Measuring takes at most this part of the time.
     private static final int SHARE = 100;
@@ -52,17 +52,18 @@ final class VolumeUpkeep {
     }
 
     private void run(Predicate<Path> isNeeded, Runnable measured) {
-        Duration pause = SOON;
+        Duration pause = SHORTEST_PAUSE;
         try {
             while (true) {
                 boolean isRequested = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 if (isRequested) {
                     // The start of a task that has just moved goes first.
-                    Thread.sleep(SOON);
+                    Thread.sleep(SHORTEST_PAUSE);
                     int _ = wakeUps.drainPermits();
                 }
                 Duration took = round(isNeeded, measured);
-                Duration next = isRequested ? SOON : Collections.min(List.of(pause.multipliedBy(2), SELDOM));
+                Duration next =
+                        isRequested ? SHORTEST_PAUSE : Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
                 pause = Collections.max(List.of(next, took.multipliedBy(SHARE)));
             }
         } catch (InterruptedException _) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// The source's side of a pass that goes file by file; [FileReceiving] is the other.
 final class FileSending implements AutoCloseable {
     /// A file whose last change is younger may change again within the same tick of its file system's clock.
-    static final Duration SETTLING = Duration.ofSeconds(1);
+    static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
     private static final int FORGIVEN_FAILURES = 4;
 
@@ -115,7 +115,7 @@ final class FileSending implements AutoCloseable {
     private static boolean isYoung(FileHandle file) {
         return Instant.EPOCH
                 .plusNanos(file.inode().changedNanos())
-                .plus(SETTLING)
+                .plus(SETTLING_TIME)
                 .isAfter(Instant.now());
     }
 

@@ -37,7 +37,7 @@ final class Wire {
     static final int FRAME_BYTES = 65536;
 
     private static final System.Logger LOG = System.getLogger(Wire.class.getName());
-    private static final Duration FAREWELL = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final int DATA = 0;
     private static final int HEARTBEAT = 1;
     private static final int DONE = 2;
@@ -102,7 +102,7 @@ final class Wire {
         boolean isClean = false;
         try {
             worker.join();
-            boolean hasPeerEnded = reader.join(FAREWELL);
+            boolean hasPeerEnded = reader.join(CLOSE_TIMEOUT);
             isClean = hasPeerEnded && !failure.isDone() && !broken.isDone();
             switch (failure.getNow(null)) {
                 case null -> {}

@@ -220,7 +220,7 @@ class VolumeTransferTest {
                 while time.time() - os.stat('small').st_ctime < %d / 1000: time.sleep(0.05)
                 print(); input()
                 for each in maps: each[:5] = b'later'
-                """.formatted(FileSending.SETTLING.toMillis() + 50));
+                """.formatted(FileSending.SETTLING_TIME.toMillis() + 50));
         service.getInputStream().read();
 
         try (var sender = sender(data)) {

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// overtakes the late one. So a slow manager keeps the picture moving, and a frozen one is left within seconds.
 final class ClusterReader {
     /// An answer is late after this time, and after twice the time of the last one.
-    private static final Duration LATE = Duration.ofSeconds(2);
+    private static final Duration LATE_AFTER = Duration.ofSeconds(2);
 
-    private static final Duration SILENT = Duration.ofSeconds(8);
-    private static final Duration SEARCH_AGAIN = Duration.ofSeconds(3);
-    private static final Duration AFTER_REFUSAL = Duration.ofMillis(500);
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(8);
+    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration REFUSAL_PAUSE = Duration.ofMillis(500);
     /// A stream of events that a firewall has dropped looks like a quiet cluster, so it is opened anew after
     /// this time.
-    private static final Duration RENEWAL = Duration.ofMinutes(2);
+    private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(2);
 
     private final Managers managers;
     private final Consumer<Report> reports;
@@ -73,21 +73,21 @@ final class ClusterReader {
     /// @return when to call this again at the latest, if a question waits for its time
     Optional<Duration> step(Duration now, boolean isWatched) {
         Visit current = visit;
-        boolean isLate = hasWaited(LATE, now);
+        boolean isLate = hasWaited(LATE_AFTER, now);
         managers.prefer(Optional.ofNullable(current)
                 .filter(each -> !isLate && each.plan.isComplete())
                 .map(each -> each.lookout.manager()));
         if ((current == null || isLate) && nextSearch.compareTo(now) <= 0) {
             search(now);
         }
-        if (trouble.isEmpty() && hasWaited(SILENT, now)) {
-            trouble = Optional.of("no answer within %d seconds".formatted(SILENT.toSeconds()));
+        if (trouble.isEmpty() && hasWaited(SILENCE_LIMIT, now)) {
+            trouble = Optional.of("no answer within %d seconds".formatted(SILENCE_LIMIT.toSeconds()));
         }
         if (current == null) {
             return Optional.of(nextSearch);
         }
         // A list that stays without an answer for so long has lost its connection.
-        boolean isRenewed = now.minus(current.listenedAt).compareTo(RENEWAL) > 0;
+        boolean isRenewed = now.minus(current.listenedAt).compareTo(RENEWAL_INTERVAL) > 0;
         if (isRenewed && !current.plan.hasRead(current.listenedAt)) {
             leave(now);
             return Optional.of(now);
@@ -117,7 +117,7 @@ final class ClusterReader {
     private void search(Duration now) {
         boolean isInDoubt = visit != null || trouble.isPresent();
         searchingSince = Optional.of(searchingSince.orElse(now));
-        nextSearch = now.plus(Collections.max(List.of(SEARCH_AGAIN, took)));
+        nextSearch = now.plus(Collections.max(List.of(SEARCH_INTERVAL, took)));
         Thread _ = Thread.ofVirtual().name("manager search").start(() -> {
             try {
                 reports.accept(new Report.Found(isInDoubt ? managers.probed() : managers.answering(), now));
@@ -148,7 +148,7 @@ final class ClusterReader {
                 if (isAwaited(began)) {
                     fail(failure);
                     // After a long wait, other searches are under way.
-                    nextSearch = now.minus(began).compareTo(SEARCH_AGAIN) < 0 ? now.plus(AFTER_REFUSAL) : nextSearch;
+                    nextSearch = now.minus(began).compareTo(SEARCH_INTERVAL) < 0 ? now.plus(REFUSAL_PAUSE) : nextSearch;
                 }
             }
         }
@@ -181,8 +181,8 @@ final class ClusterReader {
             case News.Lost(IOException failure) -> {
                 leave(now);
                 // If a manager that served well has ended, another one may take over unnoticed.
-                if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(AFTER_REFUSAL) < 0) {
-                    nextSearch = now.plus(AFTER_REFUSAL);
+                if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(REFUSAL_PAUSE) < 0) {
+                    nextSearch = now.plus(REFUSAL_PAUSE);
                 }
                 if (!current.plan.isComplete()) {
                     fail(failure);

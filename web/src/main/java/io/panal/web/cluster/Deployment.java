@@ -18,7 +18,7 @@ public final class Deployment {
     private static final int MOST_OUTPUT = 16 << 10;
 
     /// After this, a manager that has not taken the changes no longer holds up another deployment.
-    private static final Duration CHANGING = Duration.ofMinutes(2);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Thread thread;
     private final Tail output = new Tail();
@@ -51,7 +51,7 @@ public final class Deployment {
     }
 
     public synchronized boolean isChanging() {
-        return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGING));
+        return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGE_TIMEOUT));
     }
 
     private void run(DaemonAddress manager, StackEditing.Accepted accepted) {

@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 /// tasks, so
 /// there it asks for all tasks up to five times a second.
 final class ReadingPlan {
-    private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration AFTER_EVENT = Duration.ofMillis(100);
-    private static final Duration LONGEST = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration EVENT_DELAY = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
     private final Map<PicturePart, Backlog> backlogs = new EnumMap<>(PicturePart.class);
     private boolean hasTaskEvents;
@@ -112,23 +112,23 @@ final class ReadingPlan {
         if (part != PicturePart.NODES && !isComplete()) {
             return Optional.empty();
         }
-        return pause(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST));
+        return pause(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST_PAUSE));
     }
 
     /// From one question to the next: longer if answers keep the engine busy, but not if they only travel for long.
     private Optional<Duration> pause(PicturePart part) {
         Duration work = backlog(part).took().minus(backlog(PicturePart.NODES).took());
         if (isPolled(part)) {
-            return Optional.of(within(work.multipliedBy(10), POLL));
+            return Optional.of(within(work.multipliedBy(10), POLL_INTERVAL));
         }
         if (backlog(part).isUrgent()) {
-            return Optional.of(within(work.multipliedBy(4), AFTER_EVENT));
+            return Optional.of(within(work.multipliedBy(4), EVENT_DELAY));
         }
-        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST) : Optional.empty();
+        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST_PAUSE) : Optional.empty();
     }
 
     private static Duration within(Duration pause, Duration least) {
-        return Collections.min(List.of(Collections.max(List.of(pause, least)), LONGEST));
+        return Collections.min(List.of(Collections.max(List.of(pause, least)), LONGEST_PAUSE));
     }
 
     private boolean isPolled(PicturePart part) {

@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 /// Only the result for a service with [#failures] changes with time alone.
 final class ServiceHealth {
     /// A failure that has been made good is told for this long.
-    private static final Duration RECENT = Duration.ofMinutes(10);
+    private static final Duration FAILURE_RETENTION = Duration.ofMinutes(10);
     /// A task that is created so soon after its service is the first of its slot.
-    private static final Duration AT_ONCE = Duration.ofSeconds(2);
+    private static final Duration FIRST_TASK_WINDOW = Duration.ofSeconds(2);
 
     private final JsonObject service;
     private final DownNodes down;
@@ -166,7 +166,7 @@ final class ServiceHealth {
             boolean isOpen = isLacking && slot.isGivenUp();
             slot.tasks().stream()
                     .filter(task -> task.hasFailed()
-                            && (isOpen || task.since().plus(RECENT).isAfter(now)))
+                            && (isOpen || task.since().plus(FAILURE_RETENTION).isAfter(now)))
                     .forEach(failed::add);
         }
         if (failed.isEmpty() && !isLooping) {
@@ -174,7 +174,7 @@ final class ServiceHealth {
         }
         ListedTask oldest = slot.tasks().getLast();
         Instant begin = ListedTask.time(service, service.has("JobStatus") ? "JobStatus.LastExecution" : "CreatedAt");
-        boolean isCut = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(AT_ONCE));
+        boolean isCut = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
         Optional<ListedTask> last = failed.stream().max(Comparator.comparing(ListedTask::since));
         return Optional.of(new Failures(
                 Math.max(failed.size(), slot.isCounted() ? slot.crashes() : 0),

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 /// The logs of several services and tasks in one answer, because a browser opens only six connections to a host.
 public final class MergedLogs {
     private static final int MOST_SOURCES = 250;
-    private static final Duration BEAT = Duration.ofSeconds(5);
+    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
     /// A slow client slows the readers down.
     private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
@@ -117,7 +117,7 @@ public final class MergedLogs {
         while (open > 0) {
             if (System.nanoTime() - beatAt >= 0) {
                 write(out, new LogMessage.Alive(Instant.now().toEpochMilli()));
-                beatAt = System.nanoTime() + BEAT.toNanos();
+                beatAt = System.nanoTime() + HEARTBEAT.toNanos();
             }
             if (messages.isEmpty()) {
                 out.flush();

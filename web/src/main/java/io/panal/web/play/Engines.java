@@ -24,8 +24,8 @@ import java.util.concurrent.TimeoutException;
 
 /// The engines of a session's machines. Each request has a time limit, because frozen machines do not answer.
 public record Engines(Machines machines) {
-    static final Duration QUICK = Duration.ofSeconds(2);
-    static final Duration SLOW = Duration.ofSeconds(60);
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
     /// A request to an engine.
     interface Question<T> {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Joins machines to a swarm.
 final class Enrolment {
     private static final String LISTEN = "0.0.0.0:2377";
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int MOST_TRIES = 5;
 
     private final Engines engines;
@@ -41,13 +41,14 @@ final class Enrolment {
     Invitation begin(Machine machine) throws IOException {
         var request =
                 Map.of("ListenAddr", LISTEN, "AdvertiseAddr", machine.address().toString());
-        engines.ask(machine.name(), Engines.SLOW, engine -> engine.postText(Operation.SWARM_INIT, request));
+        engines.ask(machine.name(), Engines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
         return invitation(machine);
     }
 
     /// Gets the join data from a manager.
     Invitation invitation(Machine manager) throws IOException {
-        JsonObject swarm = engines.ask(manager.name(), Engines.SLOW, engine -> engine.get(Operation.SWARM_INSPECT));
+        JsonObject swarm =
+                engines.ask(manager.name(), Engines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
         return new Invitation(
                 manager.address() + ":2377", swarm.text("JoinTokens.Manager"), swarm.text("JoinTokens.Worker"));
     }
@@ -78,7 +79,7 @@ final class Enrolment {
                 token);
         for (int attempt = 1; ; attempt++) {
             try {
-                engines.ask(machine.name(), Engines.SLOW, engine -> engine.post(Operation.SWARM_JOIN, request));
+                engines.ask(machine.name(), Engines.LONG_TIMEOUT, engine -> engine.post(Operation.SWARM_JOIN, request));
                 return;
             } catch (RefusedException refused) {
                 // The request timed out, but the join continues in the background.
@@ -89,17 +90,17 @@ final class Enrolment {
                 if (attempt == MOST_TRIES) {
                     throw refused;
                 }
-                LockSupport.parkNanos(LOOK_AGAIN.toNanos() << attempt);
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos() << attempt);
             }
         }
     }
 
     /// Waits until a joining node has finished.
     private boolean isMember(MachineName machine) throws IOException {
-        long deadline = System.nanoTime() + Engines.SLOW.toNanos();
+        long deadline = System.nanoTime() + Engines.LONG_TIMEOUT.toNanos();
         String state = standing(machine);
         while (state.equals("pending") && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             state = standing(machine);
         }
         return state.equals("active");
@@ -108,13 +109,13 @@ final class Enrolment {
     private String standing(MachineName machine) throws IOException {
         return engines.ask(
                 machine,
-                Engines.SLOW,
+                Engines.LONG_TIMEOUT,
                 engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
     }
 
     /// Sets the labels of a machine's node.
     void label(MachineName manager, MachineName machine, Map<String, String> labels) throws IOException {
-        engines.ask(manager, Engines.SLOW, engine -> {
+        engines.ask(manager, Engines.LONG_TIMEOUT, engine -> {
             JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
             JsonObject spec = node.tree("Spec").put("Labels", labels);
             return engine.post(
@@ -126,25 +127,25 @@ final class Enrolment {
 
     /// Waits until a manager reports this number of nodes as ready.
     void awaitReady(MachineName manager, int nodes) throws IOException {
-        var timeout = new ProgressTimeout(Engines.SLOW, System::nanoTime);
+        var timeout = new ProgressTimeout(Engines.LONG_TIMEOUT, System::nanoTime);
         for (long ready = ready(manager); ready < nodes; ready = ready(manager)) {
             if (timeout.isOver(ready)) {
                 throw new IOException(
                         "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, timeout.spent()));
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
     private long ready(MachineName manager) throws IOException {
-        return engines.ask(manager, Engines.SLOW, engine -> engine.list(Operation.NODE_LIST)).stream()
+        return engines.ask(manager, Engines.LONG_TIMEOUT, engine -> engine.list(Operation.NODE_LIST)).stream()
                 .filter(node -> node.text("Status.State").equals("ready"))
                 .count();
     }
 
     /// Makes a machine leave the swarm; a manager is demoted first.
     void dismiss(MachineName manager, MachineName machine) throws IOException {
-        engines.ask(manager, Engines.SLOW, engine -> {
+        engines.ask(manager, Engines.LONG_TIMEOUT, engine -> {
             JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
             if (node.text("Spec.Role").equals("manager")) {
                 JsonObject spec = node.tree("Spec").put("Role", "worker");

@@ -193,10 +193,12 @@ final class Formation {
             }
         }
         for (Map<String, Object> network : template.networks()) {
-            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post(Operation.NETWORK_CREATE, network));
+            JsonObject _ = engines.ask(
+                    manager, Engines.LONG_TIMEOUT, engine -> engine.post(Operation.NETWORK_CREATE, network));
         }
         for (Map<String, Object> service : template.services()) {
-            JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post(Operation.SERVICE_CREATE, service));
+            JsonObject _ = engines.ask(
+                    manager, Engines.LONG_TIMEOUT, engine -> engine.post(Operation.SERVICE_CREATE, service));
         }
         for (var stack : template.stacks().entrySet()) {
             witness.note(Kind.DEPLOY.of("", stack.getKey()));
@@ -218,12 +220,15 @@ final class Formation {
     }
 
     private void await(MachineName name, String check) throws IOException {
-        long deadline = System.nanoTime() + Engines.SLOW.toNanos();
+        long deadline = System.nanoTime() + Engines.LONG_TIMEOUT.toNanos();
         CommandResult ran = new MachineShell(machines::entry).run(name, check);
         while (ran.status() != 0) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("\"%s\" still fails after %d s:\n%s"
-                        .formatted(check, Engines.SLOW.toSeconds(), ran.errors().strip()));
+                        .formatted(
+                                check,
+                                Engines.LONG_TIMEOUT.toSeconds(),
+                                ran.errors().strip()));
             }
             ran = new MachineShell(machines::entry).run(name, check);
         }

@@ -18,14 +18,16 @@ record Inventory(Engines engines, MachineName manager) {
             throws IOException {
         var networkNames = new HashMap<String, String>();
         var networks = new ArrayList<Map<String, Object>>();
-        for (JsonObject network : engines.ask(manager, Engines.QUICK, engine -> engine.list(Operation.NETWORK_LIST))) {
+        for (JsonObject network :
+                engines.ask(manager, Engines.SHORT_TIMEOUT, engine -> engine.list(Operation.NETWORK_LIST))) {
             networkNames.put(network.text("Id"), network.text("Name"));
             if (network.text("Scope").equals("swarm") && !network.isTrue("Ingress")) {
                 networks.add(request(network));
             }
         }
         var services = new ArrayList<Map<String, Object>>();
-        for (JsonObject service : engines.ask(manager, Engines.QUICK, engine -> engine.list(Operation.SERVICE_LIST))) {
+        for (JsonObject service :
+                engines.ask(manager, Engines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
             JsonObject spec = service.tree("Spec");
             JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
             if (container.trees("Secrets").isEmpty()

@@ -95,13 +95,15 @@ final class Observer {
     /// Adds a manager's information; other machines refuse.
     private boolean isManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
         try {
-            List<JsonObject> nodes = engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.NODE_LIST));
+            List<JsonObject> nodes =
+                    engines.ask(name, Engines.SHORT_TIMEOUT, engine -> engine.list(Operation.NODE_LIST));
             for (JsonObject node : nodes) {
                 roles.put(
                         node.text("Description.Hostname"),
                         new NodeRole(node.text("Spec.Role"), node.isTrue("ManagerStatus.Leader")));
             }
-            for (JsonObject service : engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.SERVICE_LIST))) {
+            for (JsonObject service :
+                    engines.ask(name, Engines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
                 addPorts(service.trees("Endpoint.Ports"), "PublishedPort", ports);
             }
             return true;
@@ -115,7 +117,7 @@ final class Observer {
         var ports = new TreeSet<Integer>();
         try {
             for (JsonObject container :
-                    engines.ask(name, Engines.QUICK, engine -> engine.list(Operation.CONTAINER_LIST))) {
+                    engines.ask(name, Engines.SHORT_TIMEOUT, engine -> engine.list(Operation.CONTAINER_LIST))) {
                 addPorts(container.trees("Ports"), "PublicPort", ports);
             }
         } catch (IOException silent) {

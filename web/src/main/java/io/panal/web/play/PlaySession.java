@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 public final class PlaySession {
     private static final Logger LOG = System.getLogger(PlaySession.class.getName());
 
-    private static final Duration FRESH = Duration.ofSeconds(3);
+    private static final Duration CACHE_VALIDITY = Duration.ofSeconds(3);
 
     private final SessionStore sessions;
     private final Machines machines;
@@ -112,13 +112,14 @@ public final class PlaySession {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
         }
-        JsonObject task = engines.ask(manager(), Engines.QUICK, engine -> engine.get(Operation.TASK_INSPECT, id));
+        JsonObject task =
+                engines.ask(manager(), Engines.SHORT_TIMEOUT, engine -> engine.get(Operation.TASK_INSPECT, id));
         String container = task.text("Status.ContainerStatus.ContainerID");
         if (container.isEmpty() || !task.text("Status.State").equals("running")) {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
         JsonObject node = engines.ask(
-                manager(), Engines.QUICK, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
+                manager(), Engines.SHORT_TIMEOUT, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
         return new Place(machine(node.text("Description.Hostname")), container);
     }
 
@@ -161,7 +162,7 @@ public final class PlaySession {
 
     /// Calls [#look], unless it was done a moment ago.
     public void lookIfNeeded() throws IOException {
-        if (observer.age().compareTo(FRESH) > 0) {
+        if (observer.age().compareTo(CACHE_VALIDITY) > 0) {
             look();
         }
     }

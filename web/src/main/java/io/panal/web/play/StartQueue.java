@@ -15,7 +15,7 @@ final class StartQueue {
     static final StartQueue HOST =
             new StartQueue(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-    private static final long LOOK_AGAIN_MILLIS = 200;
+    private static final long POLL_MILLIS = 200;
 
     private final int places;
     /// The sessions that start their machines, then those that wait.
@@ -48,7 +48,7 @@ final class StartQueue {
             }
             waiting.accept(tickets.indexOf(ticket) - places + 1);
             try {
-                TimeUnit.MILLISECONDS.timedWait(this, LOOK_AGAIN_MILLIS);
+                TimeUnit.MILLISECONDS.timedWait(this, POLL_MILLIS);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while other sessions start");

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// A session's work in a separate thread, one task at a time.
 final class Work {
     private static final Logger LOG = System.getLogger(Work.class.getName());
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final String CLOSING = "closing";
 
     private volatile String state = "";
@@ -117,7 +117,7 @@ final class Work {
                 told = now;
                 notes.accept(now);
             }
-            Thread.sleep(LOOK_AGAIN);
+            Thread.sleep(POLL_INTERVAL);
         }
         if (!note.isEmpty()) {
             throw new IOException(note);

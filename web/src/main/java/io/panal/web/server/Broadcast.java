@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class Broadcast {
     private static final Logger LOG = System.getLogger(Broadcast.class.getName());
     private static final int MOST_WAITING = 500;
-    private static final Duration PING = Duration.ofSeconds(20);
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
@@ -67,12 +67,12 @@ public final class Broadcast {
             }
             long pingedNanos = System.nanoTime();
             while (listeners.contains(waiting) && socket.silentNanos() < TIMEOUT.toNanos()) {
-                String next = waiting.poll(PING.toMillis(), TimeUnit.MILLISECONDS);
+                String next = waiting.poll(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
                     socket.send(next);
                 }
                 // A browser sends nothing but its answers to these, however much it gets.
-                if (System.nanoTime() - pingedNanos >= PING.toNanos()) {
+                if (System.nanoTime() - pingedNanos >= PING_INTERVAL.toNanos()) {
                     pingedNanos = System.nanoTime();
                     socket.ping();
                 }

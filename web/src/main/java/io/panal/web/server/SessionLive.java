@@ -22,7 +22,7 @@ final class SessionLive {
     /// While work is in progress, browsers get each step.
     private static final Duration QUICK_PERIOD = Duration.ofMillis(200);
     /// Longer than a browser needs to notice a broken connection and to open another.
-    private static final Duration ANNOUNCED = Duration.ofMinutes(1);
+    private static final Duration ANNOUNCE_PERIOD = Duration.ofMinutes(1);
 
     private final PlaySession session;
     private final Broadcast broadcast = new Broadcast();
@@ -58,7 +58,7 @@ final class SessionLive {
     private List<String> beginning() throws IOException {
         String state = message();
         return announcement
-                .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCED.toNanos())
+                .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCE_PERIOD.toNanos())
                 .map(last -> List.of(state, last.message()))
                 .orElse(List.of(state));
     }

@@ -22,7 +22,7 @@ public final class Terminal implements Closeable {
     private static final Logger LOG = System.getLogger(Terminal.class.getName());
     private static final int MOST_TYPED = 256;
     private static final int MOST_SIDE = 1000;
-    private static final Duration PING = Duration.ofSeconds(20);
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private final PseudoTerminal screen;
@@ -157,7 +157,7 @@ public final class Terminal implements Closeable {
     private static void keepAlive(WebSocket socket) {
         try {
             while (socket.silentNanos() < TIMEOUT.toNanos()) {
-                Thread.sleep(PING);
+                Thread.sleep(PING_INTERVAL);
                 socket.ping();
             }
             socket.close();

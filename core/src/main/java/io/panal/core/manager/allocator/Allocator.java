@@ -22,7 +22,7 @@ import java.util.Optional;
 ///
 /// Each turn creates a new instance.
 public final class Allocator {
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final Turn turn;
     private final Addresses addresses;
@@ -84,7 +84,7 @@ public final class Allocator {
                     .filter(held -> held.networkId().equals(network))
                     .findFirst()
                     .or(() -> address(network).map(address -> new Service.VirtualIp(network, address)));
-            vip.ifPresentOrElse(vips::add, () -> plan.askAt(turn.now().plus(RETRY)));
+            vip.ifPresentOrElse(vips::add, () -> plan.askAt(turn.now().plus(RETRY_DELAY)));
         }
         return new Service.Endpoint(spec.endpointSpec(), PublishedPorts.of(service, view), vips);
     }

@@ -62,38 +62,39 @@ final class UserControl {
         var deployer = new Deployer(user.get(), view);
         return switch (asked.command()) {
             case Command.CreateService create ->
-                deployer.ofSize(create).or(() -> deployer.ofNew(create.id(), create.spec(), unclaimed));
+                deployer.refusalOfSize(create)
+                        .or(() -> deployer.refusalToCreate(create.id(), create.spec(), unclaimed));
             case Command.UpdateService update ->
                 view.services()
                         .find(update.id())
-                        .flatMap(service -> deployer.ofChange(
+                        .flatMap(service -> deployer.refusalToChange(
                                 service,
                                 update.rollback() ? service.previousSpec().orElse(service.spec()) : update.spec(),
                                 unclaimed))
-                        .or(() -> deployer.ofSize(update));
+                        .or(() -> deployer.refusalOfSize(update));
             case Command.RemoveService remove ->
-                view.services().find(remove.id()).flatMap(deployer::ofUse);
-            case Command.CreateNetwork create -> deployer.ofNew(create.spec());
+                view.services().find(remove.id()).flatMap(deployer::refusalToUse);
+            case Command.CreateNetwork create -> deployer.refusalToCreate(create.spec());
             case Command.RemoveNetwork remove ->
-                view.networks().find(remove.id()).flatMap(deployer::ofUse);
+                view.networks().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.CreateSecret create ->
-                deployer.ofNewFile(
+                deployer.refusalToCreateFile(
                         create.spec().name(),
                         create.spec().labels(),
                         create.spec().data());
             case Command.CreateConfig create ->
-                deployer.ofNewFile(
+                deployer.refusalToCreateFile(
                         create.spec().name(),
                         create.spec().labels(),
                         create.spec().data());
             case Command.UpdateSecret update ->
-                view.secrets().find(update.id()).flatMap(secret -> deployer.ofLabels(secret, update.labels()));
+                view.secrets().find(update.id()).flatMap(secret -> deployer.refusalToRelabel(secret, update.labels()));
             case Command.UpdateConfig update ->
-                view.configs().find(update.id()).flatMap(config -> deployer.ofLabels(config, update.labels()));
-            case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::ofUse);
-            case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::ofUse);
+                view.configs().find(update.id()).flatMap(config -> deployer.refusalToRelabel(config, update.labels()));
+            case Command.RemoveSecret remove -> view.secrets().find(remove.id()).flatMap(deployer::refusalToUse);
+            case Command.RemoveConfig remove -> view.configs().find(remove.id()).flatMap(deployer::refusalToUse);
             case Command.ChangeVolume(String name, VolumeRequest request)
-            when isForDeployers(request) -> view.volumeNamed(name).flatMap(deployer::ofUse);
+            when isForDeployers(request) -> view.volumeNamed(name).flatMap(deployer::refusalToUse);
             case Command _ -> Optional.of("only an administrator may do this");
         };
     }

@@ -44,7 +44,7 @@ public final class Dispatcher {
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
     /// once. It exceeds the default of three heartbeats from 500 nodes on.
-    private static final Duration RECONNECTION = Duration.ofMillis(30);
+    private static final Duration RECONNECT_TIME = Duration.ofMillis(30);
 
     /// Factor by which the time to reconnect may grow while nodes are still connecting.
     private static final int RECONNECTION_EXTENDED = 4;
@@ -295,7 +295,7 @@ public final class Dispatcher {
         }
         // A leader whose daemon restarts has told only itself (see #paused). A dead manager's kernel is silent sooner.
         Duration first = node.isManager() ? grace.multipliedBy(2) : grace;
-        Duration allowed = RECONNECTION.multipliedBy(view.nodes().size());
+        Duration allowed = RECONNECT_TIME.multipliedBy(view.nodes().size());
         Instant whileOthersArrive =
                 earlier(lastArrival.plus(grace), resumed.plus(allowed.multipliedBy(RECONNECTION_EXTENDED)));
         return later(since.plus(first), later(resumed.plus(allowed), whileOthersArrive));

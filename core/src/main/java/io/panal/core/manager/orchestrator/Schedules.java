@@ -19,10 +19,10 @@ import java.util.Optional;
 final class Schedules {
     /// As in cron(8): if the clock is set back by less than this, no run is repeated. If it is set back by more,
     /// the clock was wrong, and the new time counts.
-    private static final Duration CORRECTION = Duration.ofHours(3);
+    private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
     /// A run that starts later than this after its scheduled time counts as missed.
-    private static final Duration PUNCTUAL = Duration.ofMinutes(1);
+    private static final Duration START_TOLERANCE = Duration.ofMinutes(1);
 
     /// Without this limit, a job whose runs never end would fill the cluster.
     private static final long MOST_AT_ONCE = 10;
@@ -40,12 +40,12 @@ final class Schedules {
         Instant shown = turn.shown();
         JobStatus status = service.jobStatus().get();
         Instant settled = status.settledUntil()
-                .filter(until -> !until.isAfter(shown.plus(CORRECTION)))
+                .filter(until -> !until.isAfter(shown.plus(CLOCK_CORRECTION)))
                 .orElse(shown);
         boolean isDue = cron.next(settled).filter(time -> !time.isAfter(shown)).isPresent();
         boolean isUnsettled = !status.settledUntil().equals(Optional.of(settled));
         if ((isDue || isUnsettled) && plan.hasRoom()) {
-            boolean isLate = cron.next(shown.minus(PUNCTUAL))
+            boolean isLate = cron.next(shown.minus(START_TOLERANCE))
                     .filter(time -> !time.isAfter(shown))
                     .isEmpty();
             boolean begins = isDue && !isSkipped(schedule.get(), isLate, service, turn);

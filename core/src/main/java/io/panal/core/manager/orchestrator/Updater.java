@@ -29,7 +29,7 @@ import java.util.TreeSet;
 /// The tasks created since the update's start show which slots it has tried, so a new leader continues it.
 final class Updater {
     /// How often an update that waits for other services checks them.
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Service service;
     private final View view;
@@ -322,7 +322,7 @@ final class Updater {
             plan.put(service.updating(new UpdateStatus(
                     status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
         }
-        awaited.ifPresent(_ -> plan.askAt(turn.now().plus(LOOK_AGAIN)));
+        awaited.ifPresent(_ -> plan.askAt(turn.now().plus(POLL_INTERVAL)));
         return awaited.isPresent();
     }
 

@@ -13,7 +13,7 @@ final class LoadWindow {
     private static final int SAMPLES = 5;
 
     /// A load must be beyond the maximum, or within it, for so long before users are told.
-    private static final Duration LASTING = Duration.ofSeconds(20);
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(20);
 
     private record Peak(Instant at, double load) {}
 
@@ -72,7 +72,7 @@ final class LoadWindow {
 
     /// The next value of [Scaling#overload].
     Optional<Scaling.Step> overload(Optional<Scaling.Step> known, double load, Instant now) {
-        if (known.isPresent() == isBeyond || crossed.plus(LASTING).isAfter(now)) {
+        if (known.isPresent() == isBeyond || crossed.plus(REPORT_DELAY).isAfter(now)) {
             return known;
         }
         long needed = policy.needed(load);

@@ -21,7 +21,7 @@ import java.util.Optional;
 /// failed is tried again.
 public final class BackupRuns {
     /// As for jobs: if the clock is set back by more than this, it was wrong, and the new time counts.
-    private static final Duration CORRECTION = Duration.ofHours(3);
+    private static final Duration CLOCK_CORRECTION = Duration.ofHours(3);
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(20);
     private static final Duration LONGEST_RETRY = Duration.ofHours(1);
@@ -199,7 +199,7 @@ public final class BackupRuns {
 
     private static Optional<Instant> kept(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
         return schedule.map(
-                _ -> settled.filter(until -> !until.isAfter(turn.shown().plus(CORRECTION)))
+                _ -> settled.filter(until -> !until.isAfter(turn.shown().plus(CLOCK_CORRECTION)))
                         .orElse(turn.shown()));
     }
 

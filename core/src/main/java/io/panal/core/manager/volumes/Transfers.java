@@ -18,7 +18,7 @@ import java.util.Optional;
 /// Begins moves and restores, and takes them from phase to phase.
 public final class Transfers {
     /// A drain waits so long before it tries a move again that has failed.
-    private static final Duration RETRY = Duration.ofSeconds(50);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(50);
 
     private Transfers() {}
 
@@ -80,7 +80,7 @@ public final class Transfers {
         }
         Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
         if (failed.filter(last -> !last.result().isEmpty()
-                        && turn.dated(last.at()).plus(RETRY).isAfter(turn.now()))
+                        && turn.dated(last.at()).plus(RETRY_DELAY).isAfter(turn.now()))
                 .isPresent()) {
             return;
         }

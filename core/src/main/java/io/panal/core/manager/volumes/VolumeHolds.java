@@ -24,9 +24,9 @@ import java.util.function.BiConsumer;
 /// Finds the tasks that must not get a node yet because of their volumes.
 public final class VolumeHolds {
     /// The stock client asks a registry between two services of a file.
-    private static final Duration NEXT_SERVICE = Duration.ofSeconds(3);
+    private static final Duration NEXT_SERVICE_WAIT = Duration.ofSeconds(3);
 
-    private static final Duration WHOLE_FILE = Duration.ofSeconds(30);
+    private static final Duration WHOLE_FILE_WAIT = Duration.ofSeconds(30);
 
     private VolumeHolds() {}
 
@@ -68,7 +68,7 @@ public final class VolumeHolds {
     /// A new volume gets its node when all services of the file are known, because a later one may need it beside
     /// other volumes.
     private static Instant endOfFile(Service service, View view, Instant now) {
-        Instant latest = createdAt(service, now).plus(WHOLE_FILE);
+        Instant latest = createdAt(service, now).plus(WHOLE_FILE_WAIT);
         Optional<Deployment> deployment =
                 service.deployment().filter(known -> !known.id().isEmpty() && latest.isAfter(now));
         if (deployment.isEmpty()) {
@@ -85,7 +85,7 @@ public final class VolumeHolds {
         return view.services().all().stream()
                 .filter(other ->
                         other.deployment().filter(deployment.get()::isSameAs).isPresent())
-                .map(other -> createdAt(other, now).plus(NEXT_SERVICE))
+                .map(other -> createdAt(other, now).plus(NEXT_SERVICE_WAIT))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

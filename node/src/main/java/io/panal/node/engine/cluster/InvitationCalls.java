@@ -25,7 +25,7 @@ public final class InvitationCalls implements AutoCloseable {
     private static final Path PACKER = Path.of("/usr/lib/panal/pack");
 
     private static final Path PACKAGES = Path.of("/var/cache/panal/packages");
-    private static final Duration LONGEST = Duration.ofDays(7);
+    private static final Duration LONGEST_VALIDITY = Duration.ofDays(7);
     private static final int LAST_PORT = 65_535;
 
     private final Swarm swarm;
@@ -44,8 +44,9 @@ public final class InvitationCalls implements AutoCloseable {
         ObjectNode body = JsonBodies.body(call);
         Duration validity = Duration.ofSeconds(body.path("Seconds").asLong(0));
         int port = body.path("Port").asInt(0);
-        if (!validity.isPositive() || validity.compareTo(LONGEST) > 0) {
-            throw new HttpRefusal(400, "an invitation is open for 1 second to %d hours".formatted(LONGEST.toHours()));
+        if (!validity.isPositive() || validity.compareTo(LONGEST_VALIDITY) > 0) {
+            throw new HttpRefusal(
+                    400, "an invitation is open for 1 second to %d hours".formatted(LONGEST_VALIDITY.toHours()));
         }
         if (port < 0 || port > LAST_PORT) {
             throw new HttpRefusal(400, "there is no port %d".formatted(port));

@@ -39,7 +39,7 @@ public final class ServiceLogCalls {
     private static final Logger LOG = System.getLogger(ServiceLogCalls.class.getName());
     private static final String INCOMPLETE =
             "Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";
-    private static final Duration NEW_TASKS = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final Swarm swarm;
     private final TaskLogs logs;
@@ -119,7 +119,7 @@ public final class ServiceLogCalls {
                     }
                 }
                 if (options.query().follow()) {
-                    Thread.sleep(NEW_TASKS);
+                    Thread.sleep(POLL_INTERVAL);
                 }
             } while (options.query().follow());
             readers.shutdown();

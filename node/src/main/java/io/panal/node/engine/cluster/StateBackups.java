@@ -43,7 +43,7 @@ final class StateBackups implements AutoCloseable {
             "timezone", Label.BACKUP_TIMEZONE.key(),
             "keep", Label.BACKUP_KEEP.key());
 
-    private static final Duration LOOK = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(20);
     private static final int ATTEMPTS = 3;
 
     private final Swarm swarm;
@@ -147,7 +147,7 @@ final class StateBackups implements AutoCloseable {
     private void follow() {
         try {
             while (true) {
-                Thread.sleep(LOOK);
+                Thread.sleep(POLL_INTERVAL);
                 try {
                     backUpIfDue();
                 } catch (IOException failed) {

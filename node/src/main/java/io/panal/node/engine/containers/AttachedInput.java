@@ -12,7 +12,7 @@ import java.util.Optional;
 /// The input of a container for an attached client. Writing and closing wait for the container's start; if the
 /// container takes no input, the bytes are dropped. Only one thread may use it.
 final class AttachedInput extends OutputStream {
-    private static final long LOOK_AGAIN_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     private final Containers containers;
     private final Container container;
@@ -60,7 +60,7 @@ final class AttachedInput extends OutputStream {
                             .find(container.id())
                             .filter(now -> now.state().equals(before))
                             .isPresent()) {
-                Thread.sleep(LOOK_AGAIN_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

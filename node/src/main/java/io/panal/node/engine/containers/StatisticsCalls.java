@@ -39,7 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `top` and `stats`: the processes and resource usage of containers.
 public final class StatisticsCalls {
-    private static final Duration BETWEEN = Duration.ofSeconds(1);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
     private static final int TOP_BYTES = 2 << 20;
     private static final int TOP_LINE_BYTES = 128 << 10;
     private static final int WITH_SYSTEM = 52;
@@ -152,7 +152,7 @@ public final class StatisticsCalls {
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             do {
                 if (!oneShot) {
-                    Thread.sleep(BETWEEN);
+                    Thread.sleep(SAMPLE_INTERVAL);
                 }
                 Optional<Measurement> now = sample(container);
                 ObjectNode shown = shown(container, before, now);
