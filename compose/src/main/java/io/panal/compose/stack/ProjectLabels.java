@@ -21,7 +21,7 @@ final class ProjectLabels {
         root.named("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));
     }
 
-    /// @param labels of the service, with those that other keys have added
+    /// @param labels the labels of the service, with those that other keys have added
     static void checkService(ProjectPart service, Map<String, String> labels) {
         refuse(service.part("deploy"), LabelErrors.of(labels, LabelPlace.SERVICE));
         refuse(
@@ -34,7 +34,8 @@ final class ProjectLabels {
     /// The labels of a volume's mount.
     ///
     /// @param options the mount's `volume`
-    /// @param definition in the top-level `volumes`; empty for an anonymous or external volume
+    /// @param definition the volume's definition in the top-level `volumes`; empty for an anonymous or external
+    ///     volume
     static Map<String, String> ofMount(ProjectPart options, Optional<ProjectPart> definition, Project project) {
         Map<String, String> labels = new TreeMap<>(options.pairs("labels"));
         definition.map(project.volumes()::labels).ifPresent(labels::putAll);

@@ -122,7 +122,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
 
     /// Whether the entry at `start` lacks whole sectors at its end, and no entry follows.
     ///
-    /// @param used only zeros follow from here
+    /// @param used the offset from which only zeros follow
     private static boolean isInterruptedWrite(byte[] bytes, int start, int used) {
         long unwritten = Math.min(bytes.length, Math.ceilDiv(used, SECTOR_BYTES) * (long) SECTOR_BYTES);
         long end = Frame.at(bytes, start).map(Frame::end).orElse(used - start < 4 ? Long.MAX_VALUE : 0L);

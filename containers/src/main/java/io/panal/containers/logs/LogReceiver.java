@@ -14,7 +14,7 @@ public interface LogReceiver {
 
     /// The attributes of all following lines, if the log has any and its reader does not know them.
     ///
-    /// @param details as from [io.panal.containers.plan.LogPlan#details]
+    /// @param details the details, as from [io.panal.containers.plan.LogPlan#details]
     default void attributes(String details) throws IOException {}
 
     /// The next line may take a while: a receiver that collects lines passes them on now.

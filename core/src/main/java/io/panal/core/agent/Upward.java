@@ -51,7 +51,7 @@ public sealed interface Upward {
         }
     }
 
-    /// @param clock of the node
+    /// @param clock the time of the node
     record Heartbeat(Optional<Instant> clock) implements Upward {
         public Heartbeat() {
             this(Optional.empty());

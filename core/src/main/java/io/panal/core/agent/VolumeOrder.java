@@ -57,7 +57,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param repository the volume's own repository, in base 64: see [io.panal.core.volume.Repositories]; empty
     ///     if its secret was removed
     /// @param author the swarm's name in its snapshots
-    /// @param keep as in [io.panal.core.model.VolumeSettings]
+    /// @param keep the numbers of backups to keep, as in [io.panal.core.model.VolumeSettings]
     /// @param plausibleBytes if a volume has shrunk from this size, the run deletes no snapshot of any volume
     public record Backup(
             String run, String repository, String author, Map<String, Integer> keep, long plausibleBytes) {}

@@ -87,7 +87,7 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
 
     /// A backup is made, or has passed its check.
     ///
-    /// @param sizeBytes of its files; empty for a check
+    /// @param sizeBytes the size of its files; empty for a check
     public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements News {
         public Saved {
             snapshot = cut(snapshot);

@@ -10,7 +10,7 @@ public final class ApiRefusal extends RuntimeException {
         this(status, "", message);
     }
 
-    /// @param code of gRPC, which swarmkit puts before its reason; empty for none
+    /// @param code the status code of gRPC, which swarmkit puts before its reason; empty for none
     ApiRefusal(int status, String code, String reason) {
         super(code.isEmpty() ? reason : "rpc error: code = %s desc = %s".formatted(code, reason));
         this.reason = reason;

@@ -84,7 +84,7 @@ public record Membership(
 
     /// What the leader tells a node about its role.
     ///
-    /// @param generation of the leader's log
+    /// @param generation the generation of the leader's log
     /// @param dismissed the node erases this log. That is committed and final, so even a deposed leader may say it
     public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {}
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// One entry of `GET /panal/problems`.
 ///
-/// @param id the same as long as the problem lasts
-/// @param since by the clock of the node that has observed it
+/// @param id an id that stays the same as long as the problem lasts
+/// @param since the problem's beginning, by the clock of the node that has observed it
 /// @param cause one sentence that names the object
 /// @param cure advice; a command in it stands between backticks
 /// @param follows the id of the node whose own problem explains this one; empty if there is none
@@ -28,7 +28,7 @@ public record Problem(
         String follows,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
     /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
-    /// @param id of a route, its service's
+    /// @param id the object's id; for a route, its service's id
     public record Subject(String type, String id, String name) {
         public static final Subject SWARM = new Subject("swarm", "", "");
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// What the leader has sent to a receiver of alerts, so that the next leader knows it.
 ///
-/// @param problems those that were sent, and whose end was not
+/// @param problems the problems that were sent, and whose end was not
 /// @param error why the last message failed; empty if it arrived
 /// @param deliveredAt when a message or a test last arrived. A ping or a repetition sets it only after an error
 public record SentAlerts(List<Problem> problems, String error, Optional<Instant> deliveredAt) {

@@ -179,7 +179,7 @@ public record Volume(
         }
     }
 
-    /// @param formerBytes those of the last plausible backup before it; 0 if there was none
+    /// @param formerBytes the size of the last plausible backup before it; 0 if there was none
     /// @param isMeant whether it was saved for its own sake, and not only beside another volume
     /// @param isDump whether it is of a dump, which cannot be compared with files
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {

@@ -207,7 +207,7 @@ public final class View {
         return nodes().under(Indexes.BY_STANDING, Indexes.IMPAIRED);
     }
 
-    /// Those with the label [Label#ALERT_FORMAT].
+    /// The secrets with the label [Label#ALERT_FORMAT].
     public Collection<Secret> alertSecrets() {
         return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
     }

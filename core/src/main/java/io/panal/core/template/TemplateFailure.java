@@ -22,7 +22,7 @@ public final class TemplateFailure extends RuntimeException {
         return new TemplateFailure(message, false, "");
     }
 
-    /// @param expression as the template has it
+    /// @param expression the expression as the template has it
     static TemplateFailure at(String expression, String message) {
         return new TemplateFailure("executing \"\" at <" + expression + ">: " + message, false, expression);
     }

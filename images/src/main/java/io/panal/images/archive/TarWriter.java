@@ -27,7 +27,7 @@ public final class TarWriter {
         add(entry, InputStream.nullInputStream());
     }
 
-    /// @param content at least as long as the entry says; the rest is not read
+    /// @param content a stream at least as long as the entry says; the rest is not read
     /// @throws IOException also if the content is shorter
     public void add(TarEntry entry, InputStream content) throws IOException {
         head(entry);

@@ -31,7 +31,7 @@ public sealed interface Driver {
     /// A virtual machine on this host.
     ///
     /// @param image    a disk with cloud-init to start from; empty for a disk with Debian that Panal creates
-    /// @param software as for an existing server
+    /// @param software the software, as for an existing server
     record Virtual(Hypervisor hypervisor, MachineSubnet subnet, MachineLimits limits, String image, String software)
             implements Driver {
         private static final long USUAL_MEMORY_MEGABYTES = 2_048;

@@ -53,7 +53,7 @@ public record MachineSite(
 
     /// The same machines with more programs, if the directory exists when they start.
     ///
-    /// @param tools as `panal_machine_tools` of `setup/host.sh` fills it
+    /// @param tools the directory as `panal_machine_tools` of `setup/host.sh` fills it
     public MachineSite withTools(Path tools) {
         var variables = new HashMap<>(environment);
         variables.put("PANAL_TOOLS", tools.toString());

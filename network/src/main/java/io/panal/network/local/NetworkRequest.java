@@ -83,7 +83,7 @@ public record NetworkRequest(
                 .toList();
     }
 
-    /// @param internal without access to the outside
+    /// @param internal whether the network is without access to the outside
     /// @param attachable stored, but without effect: on one host all containers may attach
     /// @param withoutIpv4 whether it has only IPv6 addresses
     /// @param driver `macvlan`, `ipvlan`, `null` for a configuration network, or empty for a bridge

@@ -54,7 +54,7 @@ record ClassRoutes(Gate gate) implements RouteGroup {
 
     private record Order(Optional<String> command) {}
 
-    /// @param machine in which it ran; empty if none of the session's machines is running
+    /// @param machine the machine in which it ran; empty if none of the session's machines is running
     private record Result(String key, String name, String machine, int status, String output, String errors) {}
 
     private void execute(Call call) throws IOException {

@@ -36,7 +36,8 @@ public sealed interface Command {
 
     /// @param version the version of the cluster object on which the spec is based
     /// @param fresh replacements for present keys
-    /// @param backup one that has just ended. A leader of release 0.2.0 ignores it, and at worst makes another
+    /// @param backup a backup that has just ended. A leader of release 0.2.0 ignores it, and at worst makes
+    ///     another
     record UpdateCluster(
             long version, Cluster.ClusterSpec spec, FreshKeys fresh, Optional<SwarmBackupState.Attempt> backup)
             implements Command {
@@ -180,7 +181,7 @@ public sealed interface Command {
 
     /// Never changes the content.
     ///
-    /// @param alerts only from the leader itself; empty keeps the stored ones
+    /// @param alerts the sent alerts, only from the leader itself; empty keeps the stored ones
     record UpdateSecret(Id<Secret> id, long version, Map<String, String> labels, Optional<SentAlerts> alerts)
             implements Command {
         public UpdateSecret(Id<Secret> id, long version, Map<String, String> labels) {
