@@ -181,7 +181,7 @@ public final class SimulatedNodes {
 
         private void crash(Report started) throws InterruptedException {
             Thread.sleep(Duration.ofSeconds(1));
-            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").because("task: non-zero exit (1)");
+            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)");
             String container = started.status().containerStatus().orElseThrow().containerId();
             report(List.of(new Report(started.task(), failed.inContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
         }
