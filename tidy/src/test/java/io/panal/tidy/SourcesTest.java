@@ -25,6 +25,13 @@ class SourcesTest {
     private static final Pattern SKIPPED = Pattern.compile("@[D]isabled\\b");
     private static final Pattern ASSUMPTION = Pattern.compile("\\bassum[e](True|False|That)\\([^;]*;");
     private static final Pattern THROWS = Pattern.compile("/// @throws (?:\\w+\\.)*(\\w+)");
+    private static final Pattern OWN_AS_NAME = Pattern.compile("\\b(own|OWN)\\b");
+    private static final Pattern FILTER_AS_IF = Pattern.compile("\\.(filter|takeWhile|dropWhile)\\(\\s*_\\s*->");
+
+    /// Text blocks, strings, characters and comments.
+    private static final Pattern PROSE =
+            Pattern.compile("(?s)\"{3}.*?(?<!\\\\)\"{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'\\\\?.'|//[^\\n]*|/\\*.*?\\*/");
+
     private static final int LOOP_REACH = 10;
     private static final Pattern CLASS = Pattern.compile("\\bio\\.panal(\\.[a-z]\\w*)+\\.[A-Z]\\w*");
     /// Made by the build from BuildKit's and containerd's definitions.
@@ -138,6 +145,46 @@ class SourcesTest {
             }
         }
         assertThat(guesses).isEmpty();
+    }
+
+    @Test
+    void nothingIsCalledOwn() {
+        String sample = """
+                // its own name
+                say("its \\"own\\" name", owner, ownName);
+                find('"', own -> true, "");
+                get("http://host", own());
+                """;
+        assertThat(codeLinesWith(OWN_AS_NAME, sample)).containsExactly(2, 3);
+        assertThat(codeWith(OWN_AS_NAME)).as("name each thing for what it is").isEmpty();
+    }
+
+    @Test
+    void noFilterIgnoresItsArgument() {
+        String sample = """
+                port.filter(number -> number > 0).map(_ -> name);
+                port.filter(_ -> isOpen);
+                port.filter(
+                        _ -> isOpen);
+                """;
+        assertThat(codeLinesWith(FILTER_AS_IF, sample)).containsExactly(1, 2);
+        assertThat(codeWith(FILTER_AS_IF)).as("write `if` or `?:`").isEmpty();
+    }
+
+    private static List<String> codeWith(Pattern pattern) {
+        return Sources.ending(".java").stream()
+                .flatMap(source -> codeLinesWith(pattern, String.join("\n", Sources.lines(source))).stream()
+                        .map(index -> Sources.place(source, index)))
+                .toList();
+    }
+
+    /// The indexes of the lines where the pattern begins outside comments and literals.
+    private static List<Integer> codeLinesWith(Pattern pattern, String text) {
+        String code = PROSE.matcher(text).replaceAll(prose -> prose.group().replaceAll("[^\\n]+", " "));
+        return pattern.matcher(code)
+                .results()
+                .map(found -> (int) code.substring(0, found.start() + 1).lines().count() - 1)
+                .toList();
     }
 
     private static List<String> linesWith(Pattern pattern, String where) {
