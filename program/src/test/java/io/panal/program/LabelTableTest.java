@@ -164,6 +164,19 @@ class LabelTableTest {
         deploy(client, client, file.formatted("dump: date", "by: pause")).assertRefused("it must be dump");
     }
 
+    @ParameterizedTest
+    @FieldSource("CLIENTS")
+    void twoStacksChangeTheLabelsOfTheirVolumeOneAfterTheOther(String client) throws Exception {
+        String file = "services: {db: {%s, volumes: ['rows:/a:ro']}}\nvolumes: {rows: {name: %s, labels: {%s}}}"
+                .formatted(SERVICE, client, BACKUP);
+        for (String text : List.of(file, file.replace("daily", "hourly"))) {
+            deploy(client, client + "1", text).assertAccepted();
+            deploy(client, client + "2", text).assertAccepted();
+        }
+        deploy(client, "external", file.replace("name:", "external: true, name:"))
+                .assertRefused("external", "labels");
+    }
+
     @Test
     void anExtensionForPanalGetsAWarning() throws Exception {
         Result result =

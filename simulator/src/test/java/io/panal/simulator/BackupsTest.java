@@ -89,6 +89,15 @@ class BackupsTest {
     }
 
     @Test
+    void aFirstDumpIsComparedWithTheFilesBeforeIt() {
+        deploy(ROWS);
+        backUp(5_000_000, false);
+        deploy(ROWS + ",io.panal.backup.dump=false | gzip");
+
+        assertThat(backUp(20, false)).isEqualTo(5_000_000);
+    }
+
+    @Test
     void aShrunkenBackupStaysAProblemUntilItsSizeIsAccepted() {
         deploy(ROWS + ",io.panal.backup.dump=pg_dump");
         backUp(500_000_000, false);

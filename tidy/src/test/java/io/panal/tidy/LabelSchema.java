@@ -65,14 +65,12 @@ final class LabelSchema {
             labels.put("additionalProperties", false)
                     .withObjectProperty("patternProperties")
                     .putObject("^" + FOREIGN);
-            labels.putObject("items")
-                    .put("pattern", "^(%s)".formatted(String.join("|", pairs)))
-                    .put("patternErrorMessage", "Panal knows no such label here, or its value is wrong");
+            labels.putObject("items").put("pattern", "^(%s)".formatted(String.join("|", pairs)));
         }
         return schema.toPrettyString() + "\n";
     }
 
-    /// YAML reads `2` and `true` as no texts, and a pattern judges only texts.
+    /// YAML reads `2` and `true` as no texts, and a pattern judges only texts. The stock client refuses `true`.
     private static void describe(Setting<?> setting, String text, ObjectNode rule) {
         ValueType<?> type = setting.type();
         rule.put(
@@ -80,11 +78,7 @@ final class LabelSchema {
                 text.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
                         .replace('\n', ' ')
                         .strip());
-        rule.put("patternErrorMessage", "write " + type.description());
         ArrayNode types = rule.putArray("type").add("string");
-        if ("true".matches(type.pattern())) {
-            types.add("boolean");
-        }
         if ("1".matches(type.pattern())) {
             types.add("0.5".matches(type.pattern()) ? "number" : "integer");
             if (!"-1".matches(type.pattern())) {

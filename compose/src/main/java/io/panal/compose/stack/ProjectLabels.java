@@ -14,8 +14,23 @@ import java.util.TreeMap;
 final class ProjectLabels {
     private ProjectLabels() {}
 
-    /// Checks the top-level definitions. Those of volumes count together with their mounts.
-    static void checkDefinitions(ProjectPart root) {
+    /// Checks the top-level definitions. Call it after the services are planned.
+    static void checkDefinitions(Project project) {
+        ProjectPart root = project.root();
+        List<String> mounted = project.volumes().desired();
+        root.named("volumes").forEach((name, volume) -> {
+            if (mounted.contains(name) || !LabelErrors.hasSettings(volume.pairs("labels"))) {
+                return;
+            }
+            check(volume, LabelPlace.VOLUME);
+            if (ProjectObjects.isOutside(volume)) {
+                volume.refuse(
+                        "labels",
+                        "an external volume has none: remove `external` and keep `name`, or write them below `volume` in the mount");
+            } else {
+                volume.remark("labels", "they have no effect, because no service mounts the volume");
+            }
+        });
         root.named("networks").values().forEach(network -> check(network, LabelPlace.OTHER));
         root.named("secrets").values().forEach(secret -> check(secret, LabelPlace.SECRET));
         root.named("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));

@@ -24,11 +24,11 @@ public final class Stacks {
         var findings = new Findings();
         var root = new ProjectPart(project, "", findings);
         KeyChecks.run(root);
-        ProjectLabels.checkDefinitions(root);
         var planned = Project.of(root.text("name").orElse(""), root, new Project.Sources(files, client, environment));
         List<StackPlan.Pin> pins = new ArrayList<>();
         List<ImageBuild> builds = new ArrayList<>();
         List<ServiceSpec> services = PlannedServices.plan(planned, pins::add, builds::add);
+        ProjectLabels.checkDefinitions(planned);
         if (findings.problems().isEmpty()) {
             Map<String, List<VolumeUse>> mounted = new TreeMap<>();
             services.forEach(spec -> ManagerRules.check(spec, mounted, planned));

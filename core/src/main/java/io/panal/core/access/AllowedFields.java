@@ -137,7 +137,7 @@ final class AllowedFields {
     /// The first label of Panal that the table does not give to deployers.
     static Optional<String> forbidden(Map<String, String> labels) {
         return labels.keySet().stream()
-                .filter(Setting::isReserved)
+                .filter(Settings::isReserved)
                 .filter(key ->
                         !Settings.definition(key).map(Setting::setter).equals(Optional.of(Setting.Role.DEPLOYER)))
                 .findFirst()

@@ -53,7 +53,12 @@ final class LabelProblems {
                     .toList())) {
                 continue;
             }
-            Optional<LabelError> error = LabelErrors.conflict(uses).or(() -> unsaved(uses.getLast(), user, view));
+            Optional<LabelError> error = LabelErrors.conflict(uses)
+                    .map(conflict -> conflict.in(conflict.part() + " of "
+                            + Problems.some(view.servicesMounting(volume).stream()
+                                    .map(service -> service.spec().name())
+                                    .toList())))
+                    .or(() -> unsaved(uses.getLast(), user, view));
             if (error.isPresent()) {
                 return Optional.of(problem(view.services().require(user.service()), error.get(), seen));
             }

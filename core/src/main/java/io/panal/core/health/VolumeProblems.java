@@ -169,7 +169,7 @@ final class VolumeProblems {
             cause += " instead of %d, so all older ones stay"
                     .formatted(small.get().formerBytes());
             cure +=
-                    "; `panal volume snapshots %1$s` lists them. If the size is right, run `panal volume backup --accept-size %1$s`"
+                    "; `panal volume snapshots %1$s` lists them. If the size is right and they may go, run `panal volume backup --accept-size %1$s`"
                             .formatted(volume.name());
         }
         return Optional.of(warning("size", good.at(), cause, cure));

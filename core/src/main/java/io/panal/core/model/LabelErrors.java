@@ -35,7 +35,7 @@ public final class LabelErrors {
     }
 
     public static boolean hasSettings(Map<String, String> labels) {
-        return !labels.isEmpty() && labels.keySet().stream().anyMatch(Setting::isReserved);
+        return !labels.isEmpty() && labels.keySet().stream().anyMatch(Settings::isReserved);
     }
 
     /// The errors of a service, of its containers and of its mounts.
@@ -48,14 +48,15 @@ public final class LabelErrors {
         for (ContainerSpec.Mount mount : spec.mounts()) {
             String part = "volume " + (mount.source().isEmpty() ? "at " + mount.target() : mount.source());
             of(mount.volumeLabels(), LabelPlace.VOLUME).forEach(error -> errors.add(error.in(part)));
-            if (hasSettings(mount.volumeLabels())
-                    && VolumeSettings.of(mount.volumeLabels()).schedule().isPresent()
-                    && !isPinned(mount, spec)) {
+            Settings settings = Settings.of(mount.volumeLabels(), LabelPlace.VOLUME);
+            Setting<?> promise =
+                    settings.find(Label.BACKUP_SCHEDULE).isPresent() ? Label.BACKUP_SCHEDULE : Label.BACKUP_VERIFY;
+            if (settings.find(promise).isPresent() && !isPinned(mount, spec)) {
                 errors.add(new LabelError(
                         part,
-                        Label.BACKUP_SCHEDULE.key(),
+                        promise.key(),
                         "only a pinned volume is backed up, and this service does not pin it: use a named local volume"
-                                + " without driver_opts, and one replica or {{.Task.Slot}} in the name"));
+                                + " without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name"));
             }
         }
         return errors;
@@ -76,7 +77,7 @@ public final class LabelErrors {
     /// The labels of a mount that concern the volume itself.
     public static Map<String, String> shared(VolumeUse use) {
         Map<String, String> shared = new TreeMap<>(use.labels());
-        shared.keySet().removeIf(key -> !Setting.isReserved(key) || OF_MOUNT.contains(key));
+        shared.keySet().removeIf(key -> !Settings.isReserved(key) || OF_MOUNT.contains(key));
         return shared;
     }
 

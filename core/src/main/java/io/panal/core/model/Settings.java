@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The typed values of one map of labels: the only parser of the table [Label]. Immutable.
 ///
@@ -26,6 +28,9 @@ public final class Settings {
 
     /// The labels of a service that name secrets.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
+
+    private static final Pattern NEAR_PREFIX =
+            Pattern.compile("(?i)\\s*+((?<exact>io.panal(?![a-z0-9]))|(io.|com.)?p[aeln]{3,5}\\.(?=https|[a-z]+\\.))");
 
     /// A search for the nearest key takes a millisecond, and a request may have thousands of labels.
     private static final int SUGGESTIONS_MAX = 20;
@@ -39,7 +44,7 @@ public final class Settings {
 
     Settings(Map<String, String> labels, LabelPlace place) {
         labels.forEach((key, text) -> {
-            if (Setting.isReserved(key)) {
+            if (isReserved(key)) {
                 parse(key, text.strip(), place);
             }
         });
@@ -65,6 +70,15 @@ public final class Settings {
 
     public static Settings ofService(Map<String, String> labels) {
         return of(labels, LabelPlace.SERVICE);
+    }
+
+    /// Whether a key is meant for Panal. With a prefix such as `io.panel.`, only the rest of the key can tell.
+    public static boolean isReserved(String key) {
+        Matcher parts = NEAR_PREFIX.matcher(key);
+        return parts.lookingAt()
+                && (parts.group("exact") != null
+                        || definition(Setting.PREFIX + key.substring(parts.end()))
+                                .isPresent());
     }
 
     /// The row of a key; empty if it has none.

@@ -181,7 +181,7 @@ public record Volume(
 
     /// @param formerBytes the size of the last plausible backup before it; 0 if there was none
     /// @param isMeant whether it was saved for its own sake, and not only beside another volume
-    /// @param isDump whether it is of a dump, which cannot be compared with files
+    /// @param isDump whether it is of a dump
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
         public boolean isNearlyNothing() {
             return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
@@ -208,12 +208,11 @@ public record Volume(
         }
 
         /// The size with which the current run's is compared; 0 if any size is right.
-        public long plausibleBytes(boolean isDump) {
+        public long plausibleBytes() {
             if (current.filter(Run::acceptsSize).isPresent()) {
                 return 0;
             }
             return lastGood.flatMap(Outcome::size)
-                    .filter(size -> size.isDump() == isDump)
                     .map(size -> size.isNearlyNothing() ? size.formerBytes() : size.bytes())
                     .orElse(0L);
         }

@@ -48,13 +48,6 @@ public record Setting<T>(
         return new Setting<>(key, places, type, defaultValue, setter, isVisible, Optional.of(other));
     }
 
-    /// Whether a key is meant for Panal, also with capitals or with another sign after `io.panal`.
-    public static boolean isReserved(String key) {
-        int dot = PREFIX.length() - 1;
-        return key.regionMatches(true, 0, PREFIX, 0, dot)
-                && (key.length() == dot || !Character.isLetterOrDigit(key.charAt(dot)));
-    }
-
     /// The key with this in place of `NAME`.
     public String keyFor(String name) {
         return key.replace(ANY_NAME, name);

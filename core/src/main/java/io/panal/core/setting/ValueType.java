@@ -22,7 +22,7 @@ public record ValueType<T>(String description, String example, String pattern, F
     public static final String ANYTHING = "[\\s\\S]*";
 
     public static final ValueType<String> TEXT = text("a text", "value", ANYTHING);
-    public static final ValueType<String> COMMAND = text("a shell command", "sync", ANYTHING);
+    public static final ValueType<String> COMMAND = text("a shell command", "COMMAND", ANYTHING);
     public static final ValueType<String> SECRET_NAME = text("the name of a secret", "my-secret", "[\\w.-]+");
     public static final ValueType<Boolean> BOOLEAN =
             of("true or false", "true", "true|false|True|False|TRUE|FALSE|t|f|T|F|1|0", Booleans::parse);
@@ -30,9 +30,8 @@ public record ValueType<T>(String description, String example, String pattern, F
             text("a whole number", "2", "[0-9]{1,9}").map(Long::valueOf);
     public static final ValueType<Integer> LIMIT =
             text("a number from 1 to 999999", "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
-    public static final ValueType<Double> AMOUNT = text(
-                    "a number above 0", "0.7", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
-            .map(Double::valueOf);
+    public static final ValueType<Double> AMOUNT =
+            text("a number above 0", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}").map(Double::valueOf);
     public static final ValueType<Duration> DURATION =
             of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
     public static final ValueType<Duration> DELAY = of(
@@ -41,7 +40,7 @@ public record ValueType<T>(String description, String example, String pattern, F
             DURATION.pattern,
             text -> Durations.parse(text).filter(time -> time.toSeconds() >= 1 && time.toSeconds() <= 168 * 3600));
     public static final ValueType<Cron> CRON = new ValueType<>(
-            "five fields as in crontab, or a word",
+            "five fields as in crontab, or a word with @",
             "@daily",
             "@[A-Za-z]+|\\S+(\\s+\\S+){4}",
             text -> Cron.of(text, ""));

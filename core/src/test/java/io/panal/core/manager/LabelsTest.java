@@ -116,6 +116,20 @@ class LabelsTest {
                 .contains(key);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "io.panel.https.allow,true",
+        "panal.backup.to,true",
+        "' io.panal.https',true",
+        "IO.PANAL.x,true",
+        "io.panel.host,false",
+        "io.panalytics.id,false",
+        "panal.registry,false"
+    })
+    void aSlipInThePrefixIsRefusedAndOtherPeoplesLabelsAreNot(String key, boolean isRefused) {
+        assertThat(Settings.ofService(Map.of(key, "x")).errors()).hasSize(isRefused ? 1 : 0);
+    }
+
     @Test
     void copiesOfASpecShareWhatWasParsed() {
         ServiceSpec spec = FakeCluster.replicated("web", 1, "web:1", """

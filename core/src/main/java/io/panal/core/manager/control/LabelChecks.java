@@ -95,7 +95,9 @@ final class LabelChecks {
                 .distinct()
                 .collect(Collectors.groupingBy(VolumeUse::name, TreeMap::new, Collectors.toList()));
         byVolume.forEach((volume, uses) -> {
-            LabelErrors.conflict(uses).ifPresent(error -> conflicts.add(new Conflict(error.message(), true)));
+            boolean isNew = isOfFile(next.deployment())
+                    || !storedUses(volume, next, view).containsAll(uses);
+            LabelErrors.conflict(uses).ifPresent(error -> conflicts.add(new Conflict(error.message(), isNew)));
             for (Service other : view.servicesMounting(volume)) {
                 if (!other.id().equals(next.id())) {
                     conflict(next, uses, other, view).ifPresent(conflicts::add);
@@ -113,6 +115,7 @@ final class LabelChecks {
                 .map(error -> {
                     Map<String, String> previous = merged(storedUses(volume, next, view));
                     boolean mayPass = isOfFile(next.deployment())
+                                    && Stacks.of(other, view).equals(Stacks.of(next, view))
                             ? mayFollow(other, next)
                             : previous.equals(merged(uses)) || previous.equals(merged(others));
                     String advice = mayPass
@@ -127,7 +130,6 @@ final class LabelChecks {
     private static boolean mayFollow(Service other, Service next) {
         Deployment run = next.deployment().orElseThrow();
         return other.deployment().filter(run::isSameAs).isEmpty()
-                && Stacks.of(other.spec().labels()).equals(Stacks.of(next.spec().labels()))
                 && (!run.isListed() || run.sharers().anyMatch(other.spec().name()::equals));
     }
 

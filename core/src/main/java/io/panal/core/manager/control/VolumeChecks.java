@@ -86,7 +86,11 @@ final class VolumeChecks {
         for (VolumeUse use : VolumeUse.of(service, service.spec().taskTemplate(), 1)) {
             Optional<Volume> known =
                     view.volumeNamed(use.name()).filter(volume -> volume.owner().isPresent());
-            if (use.isExclusive() && isStartFirst) {
+            if (known.isEmpty()
+                    && service.spec().replicas() == 0
+                    && VolumeSettings.of(use.labels()).schedule().isPresent()) {
+                warnings.add("the backups of volume %s begin with the service's first task".formatted(use.name()));
+            } else if (use.isExclusive() && isStartFirst) {
                 warnings.add(
                         "service %s is updated stop-first, not start-first: two tasks would write to volume %s at the same time. If they may, give it the label %s=many"
                                 .formatted(service.spec().name(), use.name(), Label.VOLUME_WRITERS));

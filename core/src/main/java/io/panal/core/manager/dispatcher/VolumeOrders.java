@@ -97,7 +97,7 @@ final class VolumeOrders {
                 content(run.repository(), volume.name(), view),
                 view.cluster().map(Repositories::author).orElse(""),
                 VolumeSettings.of(labelled).keep(),
-                volume.backups().plausibleBytes(VolumeSettings.of(volume).isDump()));
+                volume.backups().plausibleBytes());
     }
 
     private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {

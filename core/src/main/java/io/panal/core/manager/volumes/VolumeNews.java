@@ -106,7 +106,7 @@ public final class VolumeNews {
 
     private static Volume.Outcome outcome(Volume volume, VolumeReports.Saved saved, Instant now) {
         boolean isDump = VolumeSettings.of(volume).isDump();
-        long plausible = volume.backups().plausibleBytes(isDump);
+        long plausible = volume.backups().plausibleBytes();
         boolean isMeant = !VolumeSettings.of(volume).repository().isEmpty()
                 || volume.backups()
                         .current()

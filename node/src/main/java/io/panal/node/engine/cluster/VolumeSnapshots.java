@@ -95,10 +95,18 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         }
         Optional<Backup> newest =
                 all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
-        Optional<String> recorded = view.volumeNamed(name)
-                .flatMap(volume -> volume.backups().lastGood())
-                .map(Volume.Outcome::result);
+        Optional<Volume.Outcome> last =
+                view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
+        Optional<String> recorded = last.map(Volume.Outcome::result);
         if (requested.isEmpty() && recorded.isPresent()) {
+            if (last.flatMap(Volume.Outcome::size)
+                    .filter(size -> Volume.Size.isShrunken(size.bytes(), size.formerBytes()))
+                    .isPresent()) {
+                throw new HttpRefusal(
+                        409,
+                        "the last backup of volume %1$s has shrunk: name one of `panal volume snapshots %1$s`"
+                                .formatted(name));
+            }
             Backup backup = Backup.among(all, recorded.get())
                     .orElseThrow(() -> new HttpRefusal(
                             404,
