@@ -30,8 +30,9 @@ public record ValueType<T>(String description, String example, String pattern, F
             text("a whole number", "2", "[0-9]{1,9}").map(Long::valueOf);
     public static final ValueType<Integer> LIMIT =
             text("a number from 1 to 999999", "200", "[1-9][0-9]{0,5}").map(Integer::valueOf);
-    public static final ValueType<Double> AMOUNT =
-            text("a number above 0", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}").map(Double::valueOf);
+    public static final ValueType<Double> AMOUNT = text(
+                    "a number above 0, such as 0.7 or 20", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
+            .map(Double::valueOf);
     public static final ValueType<Duration> DURATION =
             of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
     public static final ValueType<Duration> DELAY = of(
