@@ -212,7 +212,7 @@ class StackFaultsTest {
     @Test
     void aWrongLabelIsRefusedBeforeAnythingChanges() {
         assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))
-                .contains(":1:", "label io.panal.depends-on cannot be read");
+                .contains(":1:", "io.panal.depends-on: write a JSON object");
         assertThat(client.changes()).isEmpty();
     }
 }

@@ -114,8 +114,9 @@ final class LabelChecks {
                         Stream.concat(others.stream(), uses.stream()).toList())
                 .map(error -> {
                     Map<String, String> previous = merged(storedUses(volume, next, view));
-                    boolean mayPass = isOfFile(next.deployment())
-                                    && Stacks.of(other, view).equals(Stacks.of(next, view))
+                    boolean isSameStack = Stacks.of(other, view).equals(Stacks.of(next, view));
+                    boolean isSameFile = isSameStack && isOfFile(next.deployment());
+                    boolean mayPass = isSameFile
                             ? mayFollow(other, next)
                             : previous.equals(merged(uses)) || previous.equals(merged(others));
                     String advice = mayPass
