@@ -248,4 +248,19 @@ class RecoveryIT {
         assertThat(sql("select count(*) from orders")).isEqualTo("100000");
         assertThat(seen).isSubsetOf("100001", "100000");
     }
+
+    @Test
+    @Order(7)
+    void aShrunkenBackupIsNotRestoredUnasked() {
+        String good = place.panal(MANAGER, "volume", "backup", "-q", "dumped").must();
+        sql("delete from orders");
+        manager("volume", "backup", "dumped");
+
+        Ran unasked = place.panal(MANAGER, "volume", "restore", "dumped");
+
+        assertThat(unasked.isWell()).isFalse();
+        assertThat(unasked.said()).contains("has shrunk");
+        manager("volume", "restore", "dumped", good);
+        assertThat(sql("select count(*) from orders")).isEqualTo("100000");
+    }
 }

@@ -93,13 +93,18 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
-    void eachLineOfAnotherNodesLogIsOneChunk() {
-        String raw = on("one", """
-                docker service create -q --name far --constraint node.hostname==two busybox sh -c 'seq 101 130; exec sleep 1d' >&2
-                curl -s --raw --unix-socket /var/run/docker.sock 'http://x/containers/far.1/logs?stdout=1' | tr -cd '0-9a-f'
+    void eachLineOfAnotherNodesLogIsOneChunk() throws IOException {
+        deploy("""
+                services:
+                  far: {image: busybox, command: [sh, -c, 'seq 101 130; exec sleep 9999'], deploy: {placement: {constraints: [node.hostname==two]}}}
                 """);
+        Eventually.asserted(() -> assertThat(on("one", "docker logs s_far.1")).endsWith("130"));
 
-        assertThat(raw).containsPattern("(c1[0-3][0-9]){30}0");
+        String raw = on(
+                "one",
+                "curl -s --raw --unix-socket /var/run/docker.sock 'http://x/containers/s_far.1/logs?stdout=1' | tr -cd '0-9a-f'");
+
+        assertThat(raw).matches("(c1[0-3][0-9]){30}0");
     }
 
     @Test
