@@ -26,7 +26,7 @@ final class ProjectLabels {
             if (ProjectObjects.isOutside(volume)) {
                 volume.refuse(
                         "labels",
-                        "an external volume has none: remove `external` and keep `name`, or write them below `volume` in the mount");
+                        "an external volume cannot have labels: remove `external` and keep `name`, or write them below `volume` in the mount");
             } else {
                 volume.remark("labels", "they have no effect, because no service mounts the volume");
             }

@@ -47,23 +47,27 @@ final class LabelProblems {
     private static Optional<Problem> ofVolume(String volume, Observation seen) {
         View view = seen.view();
         List<VolumeUse> uses = new ArrayList<>();
+        List<Service> services = new ArrayList<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
-            if (!uses.addAll(VolumeClaims.usesOf(volume, user, view).stream()
-                    .filter(use -> LabelErrors.hasSettings(use.labels()))
-                    .toList())) {
-                continue;
-            }
-            Optional<LabelError> error = LabelErrors.conflict(uses)
-                    .map(conflict -> conflict.in(conflict.part() + " of "
-                            + Problems.some(view.servicesMounting(volume).stream()
-                                    .map(service -> service.spec().name())
-                                    .toList())))
-                    .or(() -> unsaved(uses.getLast(), user, view));
-            if (error.isPresent()) {
-                return Optional.of(problem(view.services().require(user.service()), error.get(), seen));
+            Service service = view.services().require(user.service());
+            for (VolumeUse use : VolumeClaims.usesOf(volume, user, view)) {
+                Optional<LabelError> unsaved = unsaved(use, user, view);
+                if (unsaved.isPresent()) {
+                    return Optional.of(problem(service, unsaved.get(), seen));
+                }
+                if (LabelErrors.hasSettings(use.labels())) {
+                    uses.add(use);
+                    services.add(service);
+                }
             }
         }
-        return Optional.empty();
+        return LabelErrors.conflict(uses).map(error -> {
+            List<String> names = services.stream()
+                    .map(service -> service.spec().name())
+                    .distinct()
+                    .toList();
+            return problem(services.getLast(), error.in(error.part() + " of " + Problems.some(names)), seen);
+        });
     }
 
     /// Only a node can tell that it has a volume of this name with a file system of its own, which is never pinned.

@@ -19,7 +19,11 @@ public record HttpsSettings(Map<String, String> labels) {
 
     static void check(Settings settings) {
         for (String zone : settings.byName(Label.HTTPS_DNS).keySet()) {
-            var _ = settings.checked(Label.HTTPS_DNS.keyFor(zone), () -> new Route(zone.replace('*', '?'), "", 1));
+            var _ = settings.checked(Label.HTTPS_DNS.keyFor(zone), () -> {
+                // A zone is no wildcard.
+                Route.requireHost(zone.replace('*', '?'));
+                return zone;
+            });
         }
         settings.require(
                 !settings.value(Label.HTTPS_PROXY_PROTOCOL)

@@ -1,6 +1,7 @@
 package io.panal.web.cluster;
 
 import io.panal.client.json.JsonObject;
+import io.panal.core.model.Label;
 import io.panal.core.model.Settings;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +133,7 @@ final class ServiceHealth {
     }
 
     private ServiceCondition ofJob() {
-        boolean isScheduled = service.strings("Spec.Labels").containsKey("io.panal.schedule");
+        boolean isScheduled = service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key());
         if (any(slot -> slot.isGivenUp() && slot.head().hasFailed())) {
             return ServiceCondition.FAILED;
         }

@@ -146,7 +146,7 @@ final class VolumeChecks {
 
     private static Map<String, Map<String, String>> options(Service service) {
         Map<String, Map<String, String>> options = new TreeMap<>();
-        service.spec().mounts().stream().forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
+        service.spec().mounts().forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
         return options;
     }
 
