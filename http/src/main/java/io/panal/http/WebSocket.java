@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.util.ReferenceCountUtil;
+import io.panal.kernel.system.Held;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -173,16 +174,13 @@ public final class WebSocket implements Closeable {
     }
 
     private void write(WebSocketFrame frame) throws IOException {
-        sending.lock();
-        try {
+        try (var _ = Held.lock(sending)) {
             departing.writeOutbound(frame);
             for (@Nullable ByteBuf part = departing.readOutbound(); part != null; part = departing.readOutbound()) {
                 part.readBytes(wire.output(), part.readableBytes());
                 part.release();
             }
             wire.output().flush();
-        } finally {
-            sending.unlock();
         }
     }
 

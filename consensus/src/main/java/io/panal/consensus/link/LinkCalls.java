@@ -8,6 +8,7 @@ import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.MemberSet;
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.system.Held;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -117,29 +118,20 @@ final class LinkCalls {
     }
 
     private Enrollment.Verdict renewal(NodeName peer) {
-        signing.lock();
-        try {
+        try (var _ = Held.lock(signing)) {
             return enrollment.renew(peer);
-        } finally {
-            signing.unlock();
         }
     }
 
     private Optional<SigningRequest> read(String text) {
-        signing.lock();
-        try {
+        try (var _ = Held.lock(signing)) {
             return SigningRequest.read(text);
-        } finally {
-            signing.unlock();
         }
     }
 
     private X509Certificate signed(Enrollment.Verdict.Admitted admitted, SigningRequest key) {
-        signing.lock();
-        try {
+        try (var _ = Held.lock(signing)) {
             return admitted.authority().issue(key, admitted.name(), Instant.now(), admitted.validity());
-        } finally {
-            signing.unlock();
         }
     }
 

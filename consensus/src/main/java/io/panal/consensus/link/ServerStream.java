@@ -1,5 +1,6 @@
 package io.panal.consensus.link;
 
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -64,25 +65,19 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void forgetWaiting() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             nodesWaitingBytes.addAndGet(-waitingBytes);
             waitingMessages = 0;
             waitingBytes = 0;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Waits until [#receive] would not wait.
     void awaitMessage() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (received.isEmpty() && !peerEnded && broken == null) {
                 changed.await();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -98,8 +93,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public Optional<byte[]> receive() throws IOException, InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             awaitMessage();
             byte[] message = received.poll();
             if (message != null) {
@@ -112,29 +106,23 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
                 throw new IOException(broken);
             }
             return Optional.empty();
-        } finally {
-            lock.unlock();
         }
     }
 
     @Override
     public void send(byte[] message) throws IOException, InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (broken == null && !selfEnded && !out.isReady()) {
                 changed.await();
             }
             check();
             out.onNext(LinkProtocol.data(message));
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Sends without waiting. Returns false if the stream has ended, or is aborted now because too much is waiting.
     boolean offer(byte[] message) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (broken != null || selfEnded) {
                 return false;
             }
@@ -149,24 +137,19 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             nodesWaitingBytes.addAndGet(message.length);
             out.onNext(LinkProtocol.data(message));
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
     // A gRPC server that completes its side ends the whole call, so the end of our side is a message.
     @Override
     public void end() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (broken == null && !selfEnded) {
                 selfEnded = true;
                 out.onNext(LinkProtocol.END);
                 complete();
                 changed.signalAll();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -179,8 +162,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void close() {
         boolean isEarly;
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             isEarly = !peerEnded && broken == null;
             if (isEarly && !selfEnded) {
                 fail(Status.ABORTED.withDescription("closed"));
@@ -189,8 +171,6 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             peerEnded = true;
             complete();
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
         if (isEarly) {
             onGivingUp.run();
@@ -199,12 +179,9 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void onNext(byte[] message) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             received.add(message);
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -215,13 +192,10 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void onCompleted() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             peerEnded = true;
             complete();
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -233,37 +207,28 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     private void ready() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
     private void broke(String reason) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (broken == null) {
                 broken = reason;
             }
             received.removeIf(message -> message.length > LAST_BYTES_MAX);
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
     private void fail(Status status) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (broken == null && !completed) {
                 completed = true;
                 out.onError(new StatusRuntimeException(status));
             }
             broke(String.valueOf(status.getDescription()));
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.consensus.link;
 
 import io.panal.consensus.identity.NodeName;
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,15 +77,12 @@ final class Sessions {
             accepted = received(session);
             while (accepted) {
                 stream.awaitMessage();
-                turn.lockInterruptibly();
-                try {
+                try (var _ = Held.lockInterruptibly(turn)) {
                     Optional<byte[]> message = stream.receive();
                     if (message.isEmpty()) {
                         break;
                     }
                     services.sessionMessage(session, message.get());
-                } finally {
-                    turn.unlock();
                 }
             }
         } catch (IOException e) {
@@ -176,23 +174,17 @@ final class Sessions {
 
         // Sends the welcome first, and then the messages that the manager queued while it was accepting the session.
         void welcome() {
-            held.lock();
-            try {
+            try (var _ = Held.lock(held)) {
                 boolean _ = sendFrame(new Frame.Welcome());
                 early.forEach(this::sendFrame);
                 early.clear();
                 welcomed = true;
-            } finally {
-                held.unlock();
             }
         }
 
         private boolean sendOnceWelcome(Frame frame) {
-            held.lock();
-            try {
+            try (var _ = Held.lock(held)) {
                 return welcomed ? sendFrame(frame) : early.add(frame);
-            } finally {
-                held.unlock();
             }
         }
 

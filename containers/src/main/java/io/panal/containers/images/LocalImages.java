@@ -21,6 +21,7 @@ import io.panal.images.transfer.PulledImage;
 import io.panal.images.transfer.Puller;
 import io.panal.images.transfer.Pusher;
 import io.panal.images.transfer.Substitutes;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -181,16 +182,13 @@ public final class LocalImages {
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
-        pullingAside.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(pullingAside)) {
             boolean isNew = !store.has(exact.storeName());
             PulledImage _ = pull(new Puller.Order(exact, order.credentials(), order.platform()), progress);
             store.tag(exact.storeName(), name);
             if (isNew) {
                 store.remove(exact.storeName());
             }
-        } finally {
-            pullingAside.unlock();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.ByteArrayOutputStream;
@@ -153,11 +154,8 @@ final class HealthChecks implements AutoCloseable {
 
     /// A container is frozen before its event says so, so this waits for a pause that is under way.
     private static boolean isPaused(TrackedContainer container) {
-        container.lock.lock();
-        try {
+        try (var _ = Held.lock(container.lock)) {
             return container.state() instanceof ContainerState.Running running && running.paused();
-        } finally {
-            container.lock.unlock();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Pace;
@@ -92,11 +93,8 @@ final class InputPipe extends BlockOutput {
     void end() {
         ended = true;
         writable.release();
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             release();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.lifecycle.LifeEffect.Outcome;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.time.Stopwatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,8 +127,7 @@ final class LifeLoop {
 
     /// Handles an event and the results of all actions that follow from it.
     private void step(Supplier<LifeEvent> first) {
-        container.lock.lock();
-        try {
+        try (var _ = Held.lock(container.lock)) {
             Optional<? extends LifeEvent> event = Optional.of(first.get());
             while (event.isPresent()) {
                 var effects = life.on(event.get(), now());
@@ -140,8 +140,6 @@ final class LifeLoop {
                     }
                 }
             }
-        } finally {
-            container.lock.unlock();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.logs.LogStream;
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -43,8 +44,7 @@ final class OutputBuffer {
 
     /// @return false if the buffer is full; the caller must then wait for `drained`
     boolean offer(LogStream stream, byte[] bytes, int length) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (ended) {
                 return true;
             }
@@ -54,41 +54,30 @@ final class OutputBuffer {
             full |= waitingBytes >= mostBytes;
             changed.signalAll();
             return !full;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Call this when the process has ended. The buffer then accepts the rest from the pipes, even if the client
     /// does not read.
     void drain() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             mostBytes = MOST_DRAINED_BYTES;
             full = false;
-        } finally {
-            lock.unlock();
         }
         drained.run();
     }
 
     /// Ends the output.
     void end() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             ended = true;
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
     boolean isEnded() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return ended;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -107,12 +96,9 @@ final class OutputBuffer {
 
     /// Drops waiting and future output, so that the process does not wait for a client that has left.
     void discard() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             pieces.clear();
             end();
-        } finally {
-            lock.unlock();
         }
         drained.run();
     }
@@ -121,8 +107,7 @@ final class OutputBuffer {
     private Piece next() throws InterruptedException {
         boolean hasRoomAgain = false;
         Piece piece;
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (pieces.isEmpty() && !ended) {
                 changed.await();
             }
@@ -132,8 +117,6 @@ final class OutputBuffer {
                 full = false;
                 hasRoomAgain = true;
             }
-        } finally {
-            lock.unlock();
         }
         if (hasRoomAgain) {
             drained.run();

@@ -6,6 +6,7 @@ import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -124,21 +125,15 @@ final class TrackedContainer {
 
     /// Runs work between two steps of the container's life.
     <T> T betweenSteps(NetworkNamespace.Work<T> work) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return work.run();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Starts another process in the container, which [#freezing] waits for.
     Execution entering(NetworkNamespace.Work<Execution> start) throws IOException {
-        entries.readLock().lock();
-        try {
+        try (var _ = Held.lock(entries.readLock())) {
             return start.run();
-        } finally {
-            entries.readLock().unlock();
         }
     }
 

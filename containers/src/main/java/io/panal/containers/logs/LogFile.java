@@ -1,6 +1,7 @@
 package io.panal.containers.logs;
 
 import io.panal.containers.plan.LogPlan;
+import io.panal.kernel.system.Held;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -86,22 +87,16 @@ public final class LogFile implements Closeable {
 
     /// Call this when the container starts. Only then do readers wait for new lines.
     public void begin() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             ended = false;
             mayCompress = plan.compresses();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Whether no more lines follow before the next [#begin].
     boolean isEnded() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return ended;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -127,11 +122,8 @@ public final class LogFile implements Closeable {
 
     /// Gives up a compression that has not finished. After this and [#close], the files can be deleted.
     public void stopCompressing() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             mayCompress = false;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -140,14 +132,11 @@ public final class LogFile implements Closeable {
         if (!plan.kept()) {
             return;
         }
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             var time = Instant.now();
             lines.clear(attributes);
             split(stream, time, bytes, length);
             write(lines);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -290,8 +279,7 @@ public final class LogFile implements Closeable {
     private record Compression(long generation, FileChannel plain, FileChannel out) {}
 
     private Optional<Compression> beginCompression(Path partial) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             isQueued = false;
             for (int age = 1; mayCompress && age < plan.maxFiles(); age++) {
                 if (Files.exists(aged(age))) {
@@ -305,15 +293,12 @@ public final class LogFile implements Closeable {
                 }
             }
             return Optional.empty();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Rotations may have renamed or deleted the file meanwhile.
     private void endCompression(long ofGeneration, Path partial) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             long age = generation - ofGeneration;
             if (mayCompress && age < plan.maxFiles()) {
                 Files.move(partial, compressed(age), StandardCopyOption.ATOMIC_MOVE);
@@ -322,8 +307,6 @@ public final class LogFile implements Closeable {
                 Files.delete(partial);
             }
             queueCompression();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -340,13 +323,10 @@ public final class LogFile implements Closeable {
         var stored = new ArrayList<Stored>();
         var parts = new ArrayList<Part>();
         try {
-            lock.lock();
-            try {
+            try (var _ = Held.lock(lock)) {
                 for (int age = plan.maxFiles() - 1; age >= 0; age--) {
                     stored(generation - age).ifPresent(stored::add);
                 }
-            } finally {
-                lock.unlock();
             }
             for (var file : stored) {
                 parts.add(readable(file));
@@ -390,8 +370,7 @@ public final class LogFile implements Closeable {
     /// @return the same part if it has grown, or the next one; empty at the log's end
     Optional<Part> next(Optional<Part> part, long position) throws IOException, InterruptedException {
         Optional<Stored> following;
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (true) {
                 if (part.isPresent() && part.get().channel().size() > position) {
                     return part;
@@ -402,8 +381,6 @@ public final class LogFile implements Closeable {
                 }
                 grown.await();
             }
-        } finally {
-            lock.unlock();
         }
         return following.isEmpty() ? Optional.empty() : Optional.of(readable(following.get()));
     }

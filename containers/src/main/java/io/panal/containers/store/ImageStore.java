@@ -15,6 +15,7 @@ import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.FileInputStream;
@@ -115,21 +116,15 @@ public final class ImageStore {
     /// Begins to add an image.
     public ImageImport begin() throws ContainersException {
         var making = new ImageImport(containerd, this);
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             imports.add(making);
-        } finally {
-            eviction.unlock();
         }
         return making;
     }
 
     void ended(ImageImport making) {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             imports.remove(making);
-        } finally {
-            eviction.unlock();
         }
     }
 
@@ -157,8 +152,7 @@ public final class ImageStore {
     ///
     /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
     public boolean evict(String digest, Instant lastUse) throws ContainersException {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             if (!imports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
                 return false;
             }
@@ -166,22 +160,17 @@ public final class ImageStore {
                 remove(name);
             }
             return true;
-        } finally {
-            eviction.unlock();
         }
     }
 
     /// Looks a name up for somebody who is about to use its image, which then stays for a while.
     private @Nullable Descriptor used(String name) {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             var target = names.get(name);
             if (target != null) {
                 cached.use(target.getDigest());
             }
             return target;
-        } finally {
-            eviction.unlock();
         }
     }
 

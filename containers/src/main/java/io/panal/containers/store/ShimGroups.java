@@ -1,5 +1,6 @@
 package io.panal.containers.store;
 
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -98,14 +99,11 @@ public final class ShimGroups {
             return call.run();
         }
         Group group = found.get();
-        group.lock.lock();
-        try {
+        try (var _ = Held.lock(group.lock)) {
             group.call = Deadline.after(CALL_LIMIT);
             T result = call.run();
             then.accept(group, result);
             return result;
-        } finally {
-            group.lock.unlock();
         }
     }
 }

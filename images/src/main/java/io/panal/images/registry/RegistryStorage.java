@@ -7,6 +7,7 @@ import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,15 +72,12 @@ final class RegistryStorage {
     ///
     /// @return whether the other repository has it
     boolean mount(String repository, String from, Digest digest) throws IOException {
-        lock.readLock().lock();
-        try {
+        try (var _ = Held.lock(lock.readLock())) {
             if (!Files.exists(blobLink(from, digest)) || !Files.exists(content.file(digest))) {
                 return false;
             }
             link(blobLink(repository, digest), "");
             return true;
-        } finally {
-            lock.readLock().unlock();
         }
     }
 
@@ -88,12 +86,9 @@ final class RegistryStorage {
     /// @throws RegistryFailure if its content does not match the digest; the upload is deleted then
     void commit(String repository, String upload, Digest digest) throws IOException, RegistryFailure {
         uploads.finish(upload, digest, draft -> {
-            lock.readLock().lock();
-            try {
+            try (var _ = Held.lock(lock.readLock())) {
                 content.keep(draft, digest);
                 link(blobLink(repository, digest), "");
-            } finally {
-                lock.readLock().unlock();
             }
         });
     }
@@ -105,12 +100,9 @@ final class RegistryStorage {
     }
 
     private void unlinkBlob(String repository, Digest digest) throws IOException {
-        lock.writeLock().lock();
-        try {
+        try (var _ = Held.lock(lock.writeLock())) {
             Files.deleteIfExists(blobLink(repository, digest));
             dropUnlinked(digest);
-        } finally {
-            lock.writeLock().unlock();
         }
     }
 
@@ -145,8 +137,7 @@ final class RegistryStorage {
 
     /// Stores a manifest whose parts all exist, and sets the tag if it was uploaded with one.
     void put(String repository, String selector, Manifest manifest, Digest digest) throws IOException, RegistryFailure {
-        lock.readLock().lock();
-        try {
+        try (var _ = Held.lock(lock.readLock())) {
             checkParts(repository, manifest);
             if (!Files.exists(manifestLink(repository, digest)) || !Files.exists(content.file(digest))) {
                 content.keep(Disk.draft(manifest.bytes().toArray(), drafts()), digest);
@@ -159,8 +150,6 @@ final class RegistryStorage {
             if (Reference.isTag(selector)) {
                 link(tags(repository).resolve(selector), digest.toString());
             }
-        } finally {
-            lock.readLock().unlock();
         }
     }
 
@@ -188,8 +177,7 @@ final class RegistryStorage {
     /// Removes a tag, or a manifest by digest with all its tags.
     void deleteManifest(String repository, String selector) throws IOException, RegistryFailure {
         Manifest manifest = manifest(repository, selector);
-        lock.writeLock().lock();
-        try {
+        try (var _ = Held.lock(lock.writeLock())) {
             if (Reference.isTag(selector)) {
                 Files.deleteIfExists(tags(repository).resolve(selector));
                 return;
@@ -206,8 +194,6 @@ final class RegistryStorage {
                 Files.deleteIfExists(referrers(repository, subject.digest()).resolve(fileName(digest)));
             }
             dropUnlinked(digest);
-        } finally {
-            lock.writeLock().unlock();
         }
     }
 

@@ -4,6 +4,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -25,16 +26,13 @@ final class FromRegistry implements Origin {
     }
 
     private Repository repository() throws IOException {
-        asking.lock();
-        try {
+        try (var _ = Held.lock(asking)) {
             Repository repository = known;
             if (repository == null) {
                 repository = sources.chosen();
                 known = repository;
             }
             return repository;
-        } finally {
-            asking.unlock();
         }
     }
 

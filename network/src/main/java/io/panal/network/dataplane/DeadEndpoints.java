@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import io.panal.kernel.netfilter.Conntrack;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.TcpProbes;
@@ -55,15 +56,12 @@ final class DeadEndpoints {
     }
 
     private void begin(Runnable addition) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             addition.run();
             if (!working && !(dead.isEmpty() && misdirected.isEmpty())) {
                 working = true;
                 Thread.ofVirtual().name("dead-endpoints").start(this::work);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -156,15 +154,12 @@ final class DeadEndpoints {
 
     /// Takes all pending requests; the thread ends if there are none.
     private Work take() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             Work taken = new Work(new HashMap<>(dead), new HashMap<>(misdirected));
             dead.clear();
             misdirected.clear();
             working = !taken.isEmpty();
             return taken;
-        } finally {
-            lock.unlock();
         }
     }
 }

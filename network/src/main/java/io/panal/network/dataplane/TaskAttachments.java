@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostNetwork;
@@ -180,8 +181,7 @@ final class TaskAttachments {
 
     /// Changes the network of a running task; empty if the task has none, or if it cannot be changed.
     private Optional<Sandbox> change(TaskNetwork desired) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             Optional<TaskPlan> now = tasks.find(desired.taskId());
             if (now.isPresent() && now.get().task().equals(desired)) {
                 return Optional.of(sandbox(now.get()));
@@ -191,8 +191,6 @@ final class TaskAttachments {
                 return Optional.empty();
             }
             return Optional.of(sandbox(reconnect(now.get(), desired, namespace.get())));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -246,11 +244,8 @@ final class TaskAttachments {
 
     /// The network of a task, if it is ready.
     Optional<Sandbox> attached(String taskId) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return tasks.find(taskId).map(this::sandbox);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -258,8 +253,7 @@ final class TaskAttachments {
     private record Preparation(TaskPlan plan, Map<String, VethPairs.Connector> connectors) {}
 
     private Preparation prepare(TaskNetwork desired) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             detach(desired.taskId());
             Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired);
             TaskPlan plan = plan(desired);
@@ -273,8 +267,6 @@ final class TaskAttachments {
                 throw failure;
             }
             return new Preparation(plan, connectors);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -337,8 +329,7 @@ final class TaskAttachments {
     }
 
     private void finish(TaskPlan plan, TaskNamespace namespace) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             tasks.add(plan, namespace, false);
             matchFilters();
             matchNames();
@@ -356,8 +347,6 @@ final class TaskAttachments {
                 matchAliasRoutes(new ArrayList<>(), Deviations.ordered());
                 matchPorts(new ArrayList<>());
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -411,30 +400,24 @@ final class TaskAttachments {
 
     /// Removes a task's network. Safe to repeat.
     void detach(String taskId) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             Optional<TaskPlan> plan = tasks.find(taskId);
             if (plan.isPresent()) {
                 forget(plan.get());
                 endDeadConnections();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Reverts what an attach has done.
     private void undo(TaskPlan plan) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             devices.vethPairs()
                     .disconnect(
                             plan,
                             new NetworkNamespace(
                                     place.namespaces().resolve(plan.task().taskId())));
             forget(plan);
-        } finally {
-            lock.unlock();
         }
     }
 

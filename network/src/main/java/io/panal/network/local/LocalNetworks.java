@@ -1,6 +1,7 @@
 package io.panal.network.local;
 
 import io.panal.core.host.CreateNetwork;
+import io.panal.kernel.system.Held;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
@@ -129,14 +130,11 @@ public final class LocalNetworks {
     /// All networks, the default one first, then by age. Networks of the swarm are left out, because the managers
     /// list them.
     public List<LocalNetwork> list() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return networks.values().stream()
                     .filter(network -> !network.kind().ofSwarm())
                     .sorted(Comparator.comparing(network -> !network.isDefault()))
                     .toList();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -163,13 +161,10 @@ public final class LocalNetworks {
 
     /// The network for containers without a chosen one. It is created if needed.
     public LocalNetwork defaultNetwork() throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             Optional<LocalNetwork> existing =
                     networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
             return existing.isPresent() ? existing.get() : keep(newDefault());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -186,11 +181,8 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if it does not exist, or is in use
     public void removeGateway() throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             gateway.remove();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -203,8 +195,7 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if the request is invalid, or conflicts with another network
     public LocalNetwork create(NetworkRequest requested) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (requested.name().isBlank()) {
                 throw InvalidNetworkException.invalid("invalid name: " + requested.name());
             }
@@ -240,8 +231,6 @@ public final class LocalNetworks {
             String id = NetworkIds.random();
             String device = options.device().isEmpty() ? InterfaceNames.bridge(id) : options.device();
             return keep(withSubnets(request, id, device));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -261,8 +250,7 @@ public final class LocalNetworks {
     /// @param names the names of the task for others on this host
     /// @throws InvalidNetworkException if this host lacks the configuration network
     public TaskNetwork.Attachment join(String taskId, SwarmNetwork requested, List<String> names) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             LocalNetwork existing = networks.get(requested.id());
             var kind = new NetworkRequest.Kind(
                     requested.internal(), false, false, false, requested.driver(), requested.like(), true);
@@ -284,15 +272,12 @@ public final class LocalNetworks {
                     names,
                     addresses.subList(1, addresses.size()),
                     network.onLinkSubnets());
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Detaches all other tasks from the networks of the swarm, and removes those without tasks. Safe to repeat.
     public void keepTasks(Predicate<String> isKept) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             for (LocalNetwork network : List.copyOf(networks.values())) {
                 if (network.kind().ofSwarm()) {
                     Set<String> owners = leases.owners(network.id());
@@ -304,8 +289,6 @@ public final class LocalNetworks {
                     }
                 }
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -393,8 +376,7 @@ public final class LocalNetworks {
     ///
     /// @throws InvalidNetworkException if it is in use
     public void remove(LocalNetwork network) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (!leases.owners(network.id()).isEmpty()) {
                 throw InvalidNetworkException.forbidden(
                         "error while removing network: network %s id %s has active endpoints"
@@ -406,32 +388,24 @@ public final class LocalNetworks {
                                 .formatted(network.name()));
             }
             removeNetwork(network);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Whether a container or task is attached to the network; always true for a configuration network.
     public boolean isUsed(LocalNetwork network) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return !leases.owners(network.id()).isEmpty() || network.isConfigOnly();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The usage of each subnet; empty for a configuration network.
     public List<SubnetUsage> usage(LocalNetwork network) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return network.isConfigOnly()
                     ? List.of()
                     : network.subnets().stream()
                             .map(subnet -> leases.usage(network, subnet))
                             .toList();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -450,31 +424,22 @@ public final class LocalNetworks {
     /// @return addresses by network id, IPv4 first
     /// @throws InvalidNetworkException if an address is not available; the owner then keeps what it had
     public Map<String, List<Cidr>> lease(String owner, List<LeaseRequest> requests) throws InvalidNetworkException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return leases.assignAll(owner, requests);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Releases an owner's addresses in all other networks. Safe to repeat.
     public void releaseOthers(String owner, Set<String> networkIds) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             leases.releaseOthers(owner, networkIds);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Releases all addresses of an owner. Safe to repeat.
     public void release(String owner) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             leases.release(owner);
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -6,6 +6,7 @@ import io.panal.core.agent.Upward;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.kernel.system.Held;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
@@ -157,32 +158,23 @@ public final class SwarmAttachments {
     }
 
     private void change(Runnable change) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             change.run();
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The overlays on this node.
     public List<NetworkOrders.Overlay> networks() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return orders.overlays();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The networks of the swarm, as users see them.
     public List<Network> known() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return orders.known();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -369,13 +361,10 @@ public final class SwarmAttachments {
             return;
         }
         List<Guest> settled = new ArrayList<>();
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             orders.guests().stream()
                     .filter(guest -> !attaching.contains(guest.container()))
                     .forEach(settled::add);
-        } finally {
-            lock.unlock();
         }
         Map<Key, TaskNetwork.Attachment> attachments = attachments(dataplane.get());
         change(() -> returnLeases(settled.stream()
@@ -404,15 +393,12 @@ public final class SwarmAttachments {
     }
 
     private boolean isWithoutLease(Key key) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return hasOrders
                     && !attaching.contains(key.owner())
                     && orders.guests().stream()
                             .noneMatch(guest -> guest.container().equals(key.owner())
                                     && guest.network().value().equals(key.networkId()));
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -3,6 +3,7 @@ package io.panal.node.host;
 import io.panal.builder.dockerfile.Build;
 import io.panal.core.Hashes;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -54,13 +55,10 @@ public final class BuildCaches {
 
         @Override
         public void close() {
-            lock.lock();
-            try {
+            try (var _ = Held.lock(lock)) {
                 users.merge(name, ALONE, (now, _) -> now <= 1 ? 0 : now - 1);
                 users.remove(name, 0);
                 freed.signalAll();
-            } finally {
-                lock.unlock();
             }
         }
     }
@@ -81,8 +79,7 @@ public final class BuildCaches {
     }
 
     private String claimed(String name, Build.Sharing sharing) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             String claimed = name;
             if (sharing == Build.Sharing.PRIVATE) {
                 for (int i = 1; users.containsKey(claimed); i++) {
@@ -96,8 +93,6 @@ public final class BuildCaches {
             }
             users.put(claimed, sharing == Build.Sharing.SHARED ? users.getOrDefault(claimed, 0) + 1 : ALONE);
             return claimed;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -110,13 +105,10 @@ public final class BuildCaches {
             Files.setAttribute(begun, "unix:mode", requested.access().mode());
             if (!Files.exists(place)) {
                 // Of several builds that share a new cache, the first one fills it.
-                lock.lock();
-                try {
+                try (var _ = Held.lock(lock)) {
                     if (!Files.exists(place)) {
                         Files.move(begun, place, StandardCopyOption.ATOMIC_MOVE);
                     }
-                } finally {
-                    lock.unlock();
                 }
             }
         } finally {
@@ -142,14 +134,11 @@ public final class BuildCaches {
     /// @return false if a build uses the cache, or it is gone
     public boolean remove(String name) throws IOException {
         Path gone = root.resolve(NEW + UUID.randomUUID());
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             if (users.containsKey(name) || !Files.exists(root.resolve(name))) {
                 return false;
             }
             Files.move(root.resolve(name), gone, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            lock.unlock();
         }
         var _ = FileTrees.delete(gone);
         return true;

@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.Closeable;
@@ -67,8 +68,7 @@ public final class Invitations implements Closeable {
         Ticket ticket = issuer.ticket(request.role());
         OwnPackage.Build _ = ownPackage.build();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             PinnedListener open = listener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
             InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
@@ -78,8 +78,6 @@ public final class Invitations implements Closeable {
                     () -> "hosts invited role=%s port=%d for=%s"
                             .formatted(request.role(), open.port(), request.validity()));
             return new Invitation("https://%s:%d%s?%s".formatted(host, open.port(), SCRIPT, secret.text()), open.pin());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -106,14 +104,11 @@ public final class Invitations implements Closeable {
     private void watch(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            lock.lock();
-            try {
+            try (var _ = Held.lock(lock)) {
                 secrets.removeIf(this::hasEnded);
                 if (secrets.isEmpty()) {
                     revoke();
                 }
-            } finally {
-                lock.unlock();
             }
         }
     }
@@ -192,11 +187,8 @@ public final class Invitations implements Closeable {
     }
 
     private Optional<PinnedListener> listener() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return listener;
-        } finally {
-            lock.unlock();
         }
     }
 

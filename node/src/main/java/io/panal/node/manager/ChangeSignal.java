@@ -1,5 +1,6 @@
 package io.panal.node.manager;
 
+import io.panal.kernel.system.Held;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,21 +15,15 @@ public final class ChangeSignal {
 
     /// How many signals there have been.
     public long count() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return count;
-        } finally {
-            lock.unlock();
         }
     }
 
     public void signal() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             count++;
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -38,14 +33,11 @@ public final class ChangeSignal {
     /// @return whether there was a signal in time
     public boolean await(long seen, Duration timeout) throws InterruptedException {
         long left = timeout.toNanos();
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             while (count <= seen && left > 0) {
                 left = changed.awaitNanos(left);
             }
             return count > seen;
-        } finally {
-            lock.unlock();
         }
     }
 }

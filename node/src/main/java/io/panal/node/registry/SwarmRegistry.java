@@ -13,6 +13,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
@@ -106,12 +107,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private void change(UnaryOperator<Target> change) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             target = change.apply(target);
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -152,12 +150,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
             while (true) {
                 Target next = next();
                 String problem = apply(next);
-                lock.lock();
-                try {
+                try (var _ = Held.lock(lock)) {
                     result = new Result(next, problem);
                     changed.signalAll();
-                } finally {
-                    lock.unlock();
                 }
             }
         } catch (InterruptedException _) {
@@ -166,8 +161,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private Target next() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             Deadline again = Deadline.after(RETRY_PAUSE);
             while (target.equals(result.target()) && (result.problem().isEmpty() || !again.isOver())) {
                 if (result.problem().isEmpty()) {
@@ -177,8 +171,6 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 }
             }
             return target;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -221,12 +213,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private RegistryServer serve() throws IOException {
-        files.lock();
-        try {
+        try (var _ = Held.lock(files)) {
             StoreContent content = new StoreContent(blobs(), new ContentFiles(directory.resolve("blobs")));
             return RegistryServer.restricted(loopback(0), directory, content, Upstream.NONE);
-        } finally {
-            files.unlock();
         }
     }
 
@@ -271,14 +260,11 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @return the matching state, or the present one after the time limit
     public Status await(Predicate<Status> matches, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (!matches.test(status(result)) && !deadline.isOver()) {
                 boolean _ = changed.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
             }
             return status(result);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -286,16 +272,13 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     ///
     /// @return false while the registry is open
     public boolean clear() throws IOException {
-        files.lock();
-        try {
+        try (var _ = Held.lock(files)) {
             if (target.isHere() || server.isPresent()) {
                 return false;
             }
             RegistryServer.delete(directory);
             blobs().dropAll();
             return true;
-        } finally {
-            files.unlock();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.node.sharing;
 
+import io.panal.kernel.system.Held;
 import io.panal.kernel.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +22,7 @@ final class FetchPermits {
     private record Permit(String node, String piece, Deadline end) {}
 
     void give(String node, String piece) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             open.removeIf(permit -> permit.end().isOver());
             List<Permit> ofNode =
                     open.stream().filter(permit -> permit.node().equals(node)).toList();
@@ -31,8 +31,6 @@ final class FetchPermits {
             }
             open.add(new Permit(node, piece, Deadline.after(VALIDITY)));
             news.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -41,8 +39,7 @@ final class FetchPermits {
     /// @return whether there was a permit; it is used up now
     boolean take(String node, String piece, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             while (true) {
                 for (Permit permit : open) {
                     if (permit.node().equals(node)
@@ -55,8 +52,6 @@ final class FetchPermits {
                     return false;
                 }
             }
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -17,6 +17,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.reference.Digest;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.transfer.Origin;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -215,12 +216,9 @@ public final class SharedImages implements AutoCloseable {
     }
 
     private void change(Runnable change) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             change.run();
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -334,8 +332,7 @@ public final class SharedImages implements AutoCloseable {
 
     private <T extends LeaderWord.Reply> Optional<T> ask(Class<T> kind, LongFunction<NodeWord> question)
             throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(lock)) {
             Deadline found = Deadline.after(LEADER_TIMEOUT);
             while (membership.isPresent() && (session > 0 || !found.isOver())) {
                 if (session == 0) {
@@ -350,8 +347,6 @@ public final class SharedImages implements AutoCloseable {
                 found = Deadline.after(LEADER_TIMEOUT);
             }
             return Optional.empty();
-        } finally {
-            lock.unlock();
         }
     }
 

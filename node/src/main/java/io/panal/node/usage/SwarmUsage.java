@@ -7,6 +7,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.store.View;
+import io.panal.kernel.system.Held;
 import io.panal.node.usage.UsageReport.Question;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,8 +61,7 @@ public final class SwarmUsage {
     /// @return JSON, as docs/reference/dashboard.md describes it
     public byte[] of(View state, Subject subject) throws InterruptedException {
         Kept response = kept(subject);
-        response.turn.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(response.turn)) {
             if (System.nanoTime() - response.untilNanos >= 0) {
                 List<Service> services = services(state, subject.question());
                 List<Node> nodes = nodes(state, subject, services);
@@ -77,8 +77,6 @@ public final class SwarmUsage {
                                 .toNanos();
             }
             return response.json;
-        } finally {
-            response.turn.unlock();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.node.work;
 
+import io.panal.kernel.system.Held;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -48,12 +49,9 @@ final class WorkLimit {
     }
 
     void leave() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             freePermits++;
             wake();
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -8,6 +8,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.system.Held;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.transfer.Pass;
 import io.panal.volumes.transfer.VolumeSender;
@@ -60,11 +61,8 @@ final class Senders {
 
         void send(Pass pass, Socket to) throws IOException, InterruptedException {
             latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::drop);
-            turn.lockInterruptibly();
-            try {
+            try (var _ = Held.lockInterruptibly(turn)) {
                 sender.send(pass, to);
-            } finally {
-                turn.unlock();
             }
         }
 

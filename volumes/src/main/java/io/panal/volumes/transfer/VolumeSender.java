@@ -1,6 +1,7 @@
 package io.panal.volumes.transfer;
 
 import io.panal.containers.specification.Subvolumes;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import java.io.Closeable;
@@ -78,16 +79,13 @@ public final class VolumeSender implements Closeable {
     }
 
     void send(Pass pass, Wire wire) throws IOException, InterruptedException {
-        running.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(running)) {
             Stopwatch watch = Stopwatch.started();
             wire.run(() -> lead(pass, wire));
             LOG.log(
                     Level.INFO,
                     () -> "volume copied path=%s pass=%s bytes=%d took=%s"
                             .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
-        } finally {
-            running.unlock();
         }
     }
 
@@ -168,11 +166,8 @@ public final class VolumeSender implements Closeable {
     /// Waits for a running pass, and deletes the scratch directory.
     @Override
     public void close() throws IOException {
-        running.lock();
-        try {
+        try (var _ = Held.lock(running)) {
             Subvolumes.delete(scratch);
-        } finally {
-            running.unlock();
         }
     }
 }

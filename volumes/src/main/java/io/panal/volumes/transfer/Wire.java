@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.core.text.Printable;
 import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -210,13 +211,10 @@ final class Wire {
     private void send(int kind, byte[] bytes, int start, int length) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(5 + length);
         frame.put((byte) kind).putInt(length).put(bytes, start, length);
-        writing.lock();
-        try {
+        try (var _ = Held.lock(writing)) {
             sink.write(frame.array());
             sink.flush();
             sentBytes.addAndGet(length);
-        } finally {
-            writing.unlock();
         }
     }
 

@@ -5,6 +5,7 @@ import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.core.ProgressTimeout;
 import io.panal.core.access.Operation;
+import io.panal.kernel.system.Held;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
@@ -56,11 +57,8 @@ final class Enrolment {
     /// @param role `manager` or `worker`
     void join(Machine machine, String role, Invitation invitation) throws IOException {
         if (role.equals("manager")) {
-            managers.lock();
-            try {
+            try (var _ = Held.lock(managers)) {
                 join(machine, invitation, invitation.token(role));
-            } finally {
-                managers.unlock();
             }
         } else {
             join(machine, invitation, invitation.token(role));

@@ -4,6 +4,7 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Held;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -482,13 +483,10 @@ public final class PlaySession {
 
     /// Removes all machines and the record. Work in progress fails without them, and this waits for its end.
     void close() throws IOException {
-        closing.lock();
-        try {
+        try (var _ = Held.lock(closing)) {
             if (sessions.isThere(record)) {
                 closeOnce();
             }
-        } finally {
-            closing.unlock();
         }
     }
 

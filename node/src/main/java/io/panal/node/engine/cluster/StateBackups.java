@@ -17,6 +17,7 @@ import io.panal.core.setting.LabelPlace;
 import io.panal.core.store.View;
 import io.panal.core.volume.StateBackupSchedule;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Repository;
@@ -104,8 +105,7 @@ final class StateBackups implements AutoCloseable {
         Secret secret = view.secretNamed(settings.repository())
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
         var repository = new SwarmBackups(Repository.of(secret), setup);
-        saving.lockInterruptibly();
-        try {
+        try (var _ = Held.lockInterruptibly(saving)) {
             List<String> lacking = new ArrayList<>();
             List<SwarmBackups.Image> found = images.of(view, lacking::add);
             // An older snapshot may have the last copy of an image that is lacking.
@@ -116,8 +116,6 @@ final class StateBackups implements AutoCloseable {
                     : saved.noting(
                             "the backup lacks %s, which neither a registry nor a manager has: push that, or load it on a manager"
                                     .formatted(String.join(", ", lacking)));
-        } finally {
-            saving.unlock();
         }
     }
 
