@@ -21,9 +21,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.panal.core.api.Query;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -250,12 +250,9 @@ public final class Exchange {
         announceReuse(head);
         send(head);
         send(content);
-        try {
-            channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).await();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the client was slow");
-        }
+        Interrupts.runOrFail(
+                () -> channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).await(),
+                "interrupted while the client was slow");
     }
 
     /// Sends a JSON response.
@@ -329,12 +326,7 @@ public final class Exchange {
         upgraded = true;
         streaming = true;
         reusable = false;
-        try {
-            connection.turnRaw(channel, this, head).sync();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while upgrading");
-        }
+        Interrupts.runOrFail(() -> connection.turnRaw(channel, this, head).sync(), "interrupted while upgrading");
         return new Duplex(body, departing(bytes -> bytes));
     }
 

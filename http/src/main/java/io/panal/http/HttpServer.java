@@ -19,6 +19,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.SystemdSockets;
 import java.io.Closeable;
 import java.io.IOException;
@@ -209,9 +210,8 @@ public final class HttpServer implements Closeable {
                         bound.cause());
             }
             return bound.channel();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while opening " + address);
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("interrupted while opening " + address);
         }
     }
 

@@ -5,9 +5,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.panal.kernel.system.BlockInput;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Pace;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -167,9 +167,8 @@ final class InboundBytes extends BlockInput {
             try {
                 isGathering = isTrusted && pace.isQuick();
                 wait(isGathering ? Pace.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while reading the request");
+            } catch (InterruptedException _) {
+                throw Interrupts.failure("interrupted while reading the request");
             }
         }
     }

@@ -5,8 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.WriteBufferWaterMark;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -106,9 +106,8 @@ final class OutboundBytes extends OutputStream {
         while (channel.isActive() && !isReady.getAsBoolean()) {
             try {
                 wait();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while the client was slow");
+            } catch (InterruptedException _) {
+                throw Interrupts.failure("interrupted while the client was slow");
             }
         }
     }

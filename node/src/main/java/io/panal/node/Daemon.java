@@ -20,6 +20,7 @@ import io.panal.images.mirror.MadeImages;
 import io.panal.images.outside.Outside;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.OpenSsl;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.OpenDescriptor;
@@ -390,11 +391,7 @@ public final class Daemon {
 
     private void stop() {
         end.countDown();
-        try {
-            stopped.await();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(stopped::await);
     }
 
     private void stopAfterFailure(String reason) {
@@ -407,11 +404,7 @@ public final class Daemon {
 
     /// An orderly stop may wait for the very thread that has failed.
     private void haltLater() {
-        try {
-            Thread.sleep(Duration.ofSeconds(15));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> Thread.sleep(Duration.ofSeconds(15)));
         Runtime.getRuntime().halt(BROKEN);
     }
 

@@ -1,5 +1,6 @@
 package io.panal.node;
 
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.LibcMemory;
 import java.time.Duration;
@@ -26,11 +27,7 @@ final class MemoryRelease {
     /// Checks repeatedly until the process ends.
     static void watch() {
         Thread _ = LastingThreads.virtual("memory-release").start(() -> {
-            try {
-                new MemoryRelease().run();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Interrupts.runOrReturn(() -> new MemoryRelease().run());
         });
     }
 

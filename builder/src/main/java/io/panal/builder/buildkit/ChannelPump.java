@@ -7,8 +7,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.panal.http.Duplex;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -58,8 +58,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
                 var _ = inside.close();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+            throw Interrupts.failure("the client has left");
         }
     }
 

@@ -9,8 +9,8 @@ import io.panal.core.text.Printable;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -105,8 +105,7 @@ final class OlderClients {
                 job.progress().end();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the build was cancelled");
+            throw Interrupts.failure("the build was cancelled");
         } finally {
             running.remove(id);
         }

@@ -3,8 +3,8 @@ package io.panal.builder.buildkit;
 import com.google.protobuf.ByteString;
 import io.panal.buildkit.files.BytesMessage;
 import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 
 /// Sends a file's bytes to the client in pieces.
 final class SentBytes extends BlockOutput {
@@ -25,8 +25,7 @@ final class SentBytes extends BlockOutput {
                         .build());
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+            throw Interrupts.failure("the client has left");
         }
     }
 }

@@ -7,8 +7,8 @@ import io.panal.buildkit.control.BytesMessage;
 import io.panal.http.Duplex;
 import io.panal.kernel.system.BlockInput;
 import io.panal.kernel.system.BlockOutput;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -80,8 +80,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
                 current = next.orElse(ByteString.EMPTY);
                 client.request(1);
             } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the client has left");
+                throw Interrupts.failure("the client has left");
             }
         }
     }
@@ -100,8 +99,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
                         .setData(ByteString.copyFrom(source, start, length))
                         .build());
             } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the client has left");
+                throw Interrupts.failure("the client has left");
             }
         }
     }

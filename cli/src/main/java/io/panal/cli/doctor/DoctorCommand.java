@@ -15,8 +15,8 @@ import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
 import io.panal.core.host.FirewallPermission;
 import io.panal.core.model.Condition.Kind;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,8 +151,7 @@ public final class DoctorCommand implements Subcommand.Action {
         } catch (TimeoutException _) {
             throw new IOException("the daemon has not answered for %d s".formatted(TIMEOUT.toSeconds()));
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            throw Interrupts.failure("interrupted");
         }
     }
 

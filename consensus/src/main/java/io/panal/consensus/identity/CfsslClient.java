@@ -4,8 +4,8 @@ import io.panal.core.codec.Codec;
 import io.panal.core.text.Printable;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -79,8 +79,7 @@ final class CfsslClient {
         } catch (ExecutionException e) {
             throw new IOException(reason(e), e);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            throw Interrupts.failure("interrupted");
         } finally {
             client.shutdownNow();
         }

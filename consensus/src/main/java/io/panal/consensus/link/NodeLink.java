@@ -3,6 +3,7 @@ package io.panal.consensus.link;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.panal.consensus.identity.Identity;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -253,11 +254,7 @@ public final class NodeLink implements AutoCloseable {
     }
 
     private void cancel(String number) {
-        try {
-            Thread.sleep(CANCEL_GRACE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> Thread.sleep(CANCEL_GRACE));
         Optional.ofNullable(streams.get(number)).ifPresent(stream -> stream.abort("the manager has given it up"));
     }
 

@@ -6,6 +6,7 @@ import io.panal.consensus.actor.ActorLoop;
 import io.panal.core.member.Candidacy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -89,11 +90,7 @@ final class Elections implements AutoCloseable {
     void preVoteAsked(String nodeId) {
         CountDownLatch decided = preVotes.get();
         loop.tell(new Candidacy.PreVoteAsked(new Id<>(nodeId)));
-        try {
-            boolean _ = decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     void greeted(String nodeId) {

@@ -13,6 +13,7 @@ import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.specification.AppArmor;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -218,11 +219,7 @@ public final class Execution {
     /// Waits for containerd's answer to the start. A short process may end before that, and if it were deleted
     /// then, containerd could not answer the start.
     private void awaitBeginning() {
-        try {
-            begun.await();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(begun::await);
     }
 
     /// Closes the pipes of a process that has ended or was never started.

@@ -1,5 +1,6 @@
 package io.panal.containers.lifecycle;
 
+import io.panal.kernel.system.Interrupts;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
@@ -141,11 +142,7 @@ public final class PlainArchive extends FilterInputStream {
         if (program.isPresent()) {
             program.get().process().destroyForcibly();
             super.close();
-            try {
-                program.get().feeding().join();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Interrupts.runOrReturn(() -> program.get().feeding().join());
         }
     }
 }

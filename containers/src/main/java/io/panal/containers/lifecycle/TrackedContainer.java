@@ -7,9 +7,9 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,8 +146,7 @@ final class TrackedContainer {
                         "cannot pause container %s while a process starts in it: try again".formatted(id()));
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the pause was cancelled");
+            throw Interrupts.failure("the pause was cancelled");
         }
         try {
             tasks.pause(id());

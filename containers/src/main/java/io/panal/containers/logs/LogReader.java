@@ -1,6 +1,7 @@
 package io.panal.containers.logs;
 
 import io.panal.containers.logs.LogFile.Part;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -50,8 +51,7 @@ public final class LogReader {
         } catch (Passed _) {
             return;
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while following a log");
+            throw Interrupts.failure("interrupted while following a log");
         } finally {
             for (var part : parts) {
                 part.channel().close();

@@ -2,9 +2,9 @@ package io.panal.containers.store;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.Hashes;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -91,8 +91,7 @@ public final class BlobFile implements AutoCloseable {
                 flushing.get().join();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a blob was written");
+            throw Interrupts.failure("interrupted while a blob was written");
         }
         if (flushFailure.isPresent()) {
             throw flushFailure.get();

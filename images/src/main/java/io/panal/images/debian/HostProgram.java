@@ -2,9 +2,9 @@ package io.panal.images.debian;
 
 import io.panal.images.manifest.Platform;
 import io.panal.images.outside.Outside;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -106,9 +106,8 @@ record HostProgram(List<String> words) {
             if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
                 throw failed("no end after " + MINUTES + " minutes", "");
             }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(words.getFirst() + " was stopped");
+        } catch (InterruptedException _) {
+            throw Interrupts.failure(words.getFirst() + " was stopped");
         }
     }
 

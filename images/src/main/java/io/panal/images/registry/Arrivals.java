@@ -1,8 +1,8 @@
 package io.panal.images.registry;
 
 import io.panal.images.manifest.Manifest;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -72,8 +72,7 @@ final class Arrivals implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw new IllegalStateException("a mirror's download failed", failed);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the registry is stopping");
+            throw Interrupts.failure("the registry is stopping");
         }
     }
 

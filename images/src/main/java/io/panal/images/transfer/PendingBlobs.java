@@ -1,6 +1,7 @@
 package io.panal.images.transfer;
 
 import io.panal.images.manifest.Descriptor;
+import io.panal.kernel.system.Interrupts;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.List;
@@ -28,8 +29,7 @@ final class PendingBlobs implements ContentSink.Downloads {
                 wait();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         }
     }
 }

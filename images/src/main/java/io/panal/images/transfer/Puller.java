@@ -9,6 +9,7 @@ import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.Reference;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -367,9 +368,8 @@ public final class Puller {
                 while (!locked.add(digest)) {
                     locked.wait();
                 }
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("context canceled");
+            } catch (InterruptedException _) {
+                throw Interrupts.failure("context canceled");
             }
         }
     }

@@ -2,7 +2,6 @@ package io.panal.kernel.system;
 
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,8 +34,7 @@ public final class MountProbes {
                 throw new IOException("the file system of %s does not answer: check its server".formatted(path));
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for " + path);
+            throw Interrupts.failure("interrupted while waiting for " + path);
         }
     }
 

@@ -29,7 +29,10 @@ public final class PrivateRoot {
     }
 
     /// Java cannot load classes under another root. Naming them here loads them before.
-    static final List<List<Class<?>>> NEEDED_INSIDE = List.of(FileHandle.NEEDED_INSIDE, FileTrees.NEEDED_INSIDE);
+    static final List<List<Class<?>>> NEEDED_INSIDE = List.of(
+            FileHandle.NEEDED_INSIDE,
+            FileTrees.NEEDED_INSIDE,
+            List.of(Held.class, Interrupts.class, Interrupts.Work.class, Interrupts.Source.class));
 
     private PrivateRoot() {}
 

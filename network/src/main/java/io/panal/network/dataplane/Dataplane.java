@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import io.panal.core.host.FirewallPermission;
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.names.EarlierNames;
@@ -408,8 +409,7 @@ public final class Dataplane implements Closeable {
             }
             return true;
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         }
     }
 

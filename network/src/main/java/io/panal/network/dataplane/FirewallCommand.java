@@ -1,10 +1,10 @@
 package io.panal.network.dataplane;
 
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,7 @@ final class FirewallCommand {
             }
             return said;
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(words.getFirst() + " was interrupted");
+            throw Interrupts.failure(words.getFirst() + " was interrupted");
         }
     }
 }

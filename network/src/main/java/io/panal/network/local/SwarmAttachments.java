@@ -7,11 +7,11 @@ import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -203,8 +203,7 @@ public final class SwarmAttachments {
             attaching.add(owner);
             lease = leaseFromLeader(owner, network, requested, names, hasIpv6, deadline);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         } finally {
             lock.unlock();
         }

@@ -3,9 +3,9 @@ package io.panal.node.invitation;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,8 +62,7 @@ final class OwnPackage {
         try {
             making.lockInterruptibly();
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the host has stopped waiting");
+            throw Interrupts.failure("the host has stopped waiting");
         }
         try {
             Result ran = run(List.of(directory.toString()));
@@ -87,8 +86,7 @@ final class OwnPackage {
             String output = new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
             return new Result(process.waitFor() == 0, output);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the host has stopped waiting");
+            throw Interrupts.failure("the host has stopped waiting");
         } finally {
             process.destroy();
         }

@@ -11,6 +11,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.sharing.ImageBudget;
 import io.panal.core.sharing.NeededImages;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.ImageUsers;
@@ -193,10 +194,6 @@ public final class ImageCollector implements AutoCloseable {
     @Override
     public void close() {
         worker.interrupt();
-        try {
-            worker.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(worker::join);
     }
 }

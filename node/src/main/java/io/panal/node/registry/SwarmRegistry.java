@@ -14,12 +14,12 @@ import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.sharing.SharedImages;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -120,12 +120,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
 
     @Override
     public Optional<String> permit(String host, Push push) throws IOException {
-        try {
-            return isAt(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
-        }
+        return Interrupts.callOrFail(
+                () -> isAt(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(), "context canceled");
     }
 
     /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs,
@@ -285,10 +281,6 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     @Override
     public void close() {
         worker.interrupt();
-        try {
-            worker.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(worker::join);
     }
 }

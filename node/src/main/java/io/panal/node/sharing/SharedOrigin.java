@@ -13,6 +13,7 @@ import io.panal.images.manifest.Manifest;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.transfer.Origin;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -89,11 +90,6 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
-    private static InterruptedIOException interrupted() {
-        Thread.currentThread().interrupt();
-        return new InterruptedIOException("context canceled");
-    }
-
     @Override
     public InputStream blob(Descriptor blob, long offset) throws IOException {
         String piece = blob.digest().toString();
@@ -111,7 +107,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
             source.ifPresent(told -> sources.put(piece, told));
             return source.flatMap(LeaderWord.Source::lender);
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw Interrupts.failure("context canceled");
         }
     }
 

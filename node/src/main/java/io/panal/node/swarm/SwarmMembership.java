@@ -16,6 +16,7 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.member.NodeReconciler;
 import io.panal.core.member.StepPauses;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
@@ -389,11 +390,7 @@ final class SwarmMembership implements AutoCloseable {
     @Override
     public void close() {
         actor.shutdownNow();
-        try {
-            boolean _ = actor.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> actor.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
         become(new State.Outside());
     }
 }

@@ -20,6 +20,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.host.EventFeed;
@@ -32,7 +33,6 @@ import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskWork;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -98,7 +98,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             membership.call(membership::load);
             awaitStart();
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw Interrupts.failure("context canceled");
         } finally {
             restored.countDown();
             membership.host().attachments().started();
@@ -123,11 +123,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     private void run(SwarmMembership.Work request) throws IOException {
         awaitRestored();
-        try {
-            request.run();
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
+        Interrupts.runOrFail(request::run, "context canceled");
     }
 
     private void awaitRestored() {
@@ -213,7 +209,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             }
             return manager.view();
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw Interrupts.failure("context canceled");
         }
     }
 
@@ -241,16 +237,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public Response submit(Command command) throws IOException {
-        try {
-            return requireManager().submit(command, WRITE_TIMEOUT);
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
-    }
-
-    private static InterruptedIOException interrupted() {
-        Thread.currentThread().interrupt();
-        return new InterruptedIOException("context canceled");
+        return Interrupts.callOrFail(() -> requireManager().submit(command, WRITE_TIMEOUT), "context canceled");
     }
 
     private ManagerRole requireManager() throws HttpRefusal {

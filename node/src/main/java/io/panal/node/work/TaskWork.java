@@ -28,6 +28,7 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.text.ImageNames;
+import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.FreePort;
 import io.panal.network.local.LocalNetworks;
@@ -466,11 +467,7 @@ public final class TaskWork implements AutoCloseable {
     /// The agent learns of the end through the container's event. A container that no longer exists counts as
     /// ended.
     private void stop(Id<Task> task, String container, String signal, Duration grace) {
-        try {
-            stopContainer(task, container, signal, hooks.beforeStop(container, grace));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> stopContainer(task, container, signal, hooks.beforeStop(container, grace)));
     }
 
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {

@@ -1,12 +1,12 @@
 package io.panal.web.play;
 
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.MachineName;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,9 +43,8 @@ public record MachineShell(EntryCommands commands) {
             var errors = scope.submit(() -> text(process.getErrorStream()));
             feed(process, input);
             return new CommandResult(process.waitFor(), output.get(), errors.get());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a program ran in " + name);
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("interrupted while a program ran in " + name);
         } catch (ExecutionException unreadable) {
             throw new IOException(
                     "the output of a program in %s cannot be read".formatted(name), unreadable.getCause());

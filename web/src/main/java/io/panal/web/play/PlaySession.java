@@ -5,6 +5,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -14,7 +15,6 @@ import io.panal.web.play.Observer.NodeRole;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -494,12 +494,7 @@ public final class PlaySession {
         Thread making = work.close();
         terminals.close();
         clear();
-        try {
-            making.join();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a session closes");
-        }
+        Interrupts.runOrFail(making::join, "interrupted while a session closes");
         clear();
         machines.tidy();
         remove();

@@ -1,13 +1,13 @@
 package io.panal.web.play;
 
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.Interrupts;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.SiteLimits;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -162,9 +162,8 @@ public final class Playground {
                 throw failure;
             }
             throw new IllegalStateException("a session could not be closed", failed.getCause());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a session closes");
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("interrupted while a session closes");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.panal.web.play;
 
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,12 +47,8 @@ final class StartQueue {
                 throw new IOException("the session was closed");
             }
             waiting.accept(tickets.indexOf(ticket) - places + 1);
-            try {
-                TimeUnit.MILLISECONDS.timedWait(this, POLL_MILLIS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while other sessions start");
-            }
+            Interrupts.runOrFail(
+                    () -> TimeUnit.MILLISECONDS.timedWait(this, POLL_MILLIS), "interrupted while other sessions start");
         }
     }
 

@@ -30,7 +30,6 @@ import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ImageNames;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -67,7 +66,7 @@ public final class BuildCalls {
                 .on("POST", "/build/prune", this::prune);
     }
 
-    private void build(Call call) throws IOException {
+    private void build(Call call) throws IOException, InterruptedException {
         BuildParameters.Order order = call.read(BuildParameters.Order.class);
         if (!List.of("", "1", "2").contains(order.version())) {
             throw new HttpRefusal(400, "invalid version \"%s\"".formatted(order.version()));
@@ -107,9 +106,6 @@ public final class BuildCalls {
             // The output of a failed command is already visible after its step.
             String excerpt = failed.code() != 0 || failed.excerpt().isEmpty() ? "" : "\n\n" + failed.excerpt();
             lines.fail(new HttpRefusal(400, failed.getMessage() + excerpt), failed.code());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         } catch (IOException failed) {
             lines.fail(failed);
         }

@@ -24,13 +24,13 @@ import io.panal.http.access.Caller;
 import io.panal.http.access.UserPort;
 import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.system.Questions;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Times;
 import io.panal.node.swarm.NodeAddresses;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,11 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /// Who is asking, the port for users, and the audit log of all nodes. Docker has none of these requests.
 public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
@@ -144,7 +140,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     }
 
     /// Needs no leader for this node's own lines.
-    private void gather(Call call) throws IOException {
+    private void gather(Call call) throws IOException, InterruptedException {
         View view = swarm.copy().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
         Lines here = localLines(call.query());
         String self = swarm.membership().nodeId();
@@ -155,29 +151,16 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .toList();
         List<AuditLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            var responses = askers.invokeAll(
-                            nodes.stream()
-                                    .<Callable<Lines>>map(
-                                            node -> () -> node.id().value().equals(self) ? here : ask(node, target))
-                                    .toList(),
-                            TIMEOUT.toSeconds(),
-                            TimeUnit.SECONDS)
-                    .iterator();
-            for (Node node : nodes) {
-                Future<Lines> response = responses.next();
-                Lines given = response.state() == Future.State.SUCCESS
-                        ? response.resultNow()
-                        : new Lines(List.of(), List.of("it does not answer, so its lines are missing"));
-                given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
-                given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
-        } finally {
-            askers.shutdownNow();
+        var responses = Questions.askAll(
+                        nodes, node -> () -> node.id().value().equals(self) ? here : ask(node, target), TIMEOUT)
+                .iterator();
+        for (Node node : nodes) {
+            Future<Lines> response = responses.next();
+            Lines given = response.state() == Future.State.SUCCESS
+                    ? response.resultNow()
+                    : new Lines(List.of(), List.of("it does not answer, so its lines are missing"));
+            given.lines().forEach(line -> lines.add(line.withNode(node.hostname())));
+            given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
         }
         lines.sort(Comparator.comparing(AuditLine::time));
         JsonBodies.json(

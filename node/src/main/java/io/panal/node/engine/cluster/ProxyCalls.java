@@ -7,20 +7,16 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
+import io.panal.kernel.system.Questions;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /// `GET /panal/proxies?requests=N`: asks each node that is up whether it serves the routes, whether its tasks
 /// listen on their ports, and for the last N lines of its access log. Docker has no such request.
@@ -38,7 +34,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         router.on("GET", "/panal/proxies", this::list);
     }
 
-    private void list(Call call) throws IOException {
+    private void list(Call call) throws IOException, InterruptedException {
         String asked = call.query().first("requests").orElse("0");
         if (!asked.matches("[0-9]{1,4}") || Integer.parseInt(asked) > NodeProxies.REQUESTS_MAX) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
@@ -53,33 +49,21 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
         int each = Math.min(Integer.parseInt(asked), REQUESTS_MAX / Math.max(1, nodes.size()));
-        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            List<Future<NodeProxies.Report>> reports = askers.invokeAll(
-                    nodes.stream()
-                            .<Callable<NodeProxies.Report>>map(node -> () -> proxies.ask(node.id(), each))
-                            .toList(),
-                    TIMEOUT.toMillis(),
-                    TimeUnit.MILLISECONDS);
-            List<Shown> shown = new ArrayList<>();
-            for (int at = 0; at < nodes.size(); at++) {
-                NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
-                        ? reports.get(at).resultNow()
-                        : new NodeProxies.Report("its daemon does not answer", List.of(), List.of());
-                shown.add(new Shown(
-                        nodes.get(at).hostname(),
-                        report.problem().isEmpty()
-                                ? cutOff.getOrDefault(nodes.get(at).id().value(), "")
-                                : report.problem(),
-                        report.closedPorts(),
-                        report.requests()));
-            }
-            JsonBodies.json(call, 200, shown);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
-        } finally {
-            askers.shutdownNow();
+        List<Future<NodeProxies.Report>> reports =
+                Questions.askAll(nodes, node -> () -> proxies.ask(node.id(), each), TIMEOUT);
+        List<Shown> shown = new ArrayList<>();
+        for (int at = 0; at < nodes.size(); at++) {
+            NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
+                    ? reports.get(at).resultNow()
+                    : new NodeProxies.Report("its daemon does not answer", List.of(), List.of());
+            shown.add(new Shown(
+                    nodes.get(at).hostname(),
+                    report.problem().isEmpty()
+                            ? cutOff.getOrDefault(nodes.get(at).id().value(), "")
+                            : report.problem(),
+                    report.closedPorts(),
+                    report.requests()));
         }
+        JsonBodies.json(call, 200, shown);
     }
 }

@@ -16,6 +16,7 @@ import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.http.ParsedResponse;
 import io.panal.http.access.Caller;
+import io.panal.kernel.system.Interrupts;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerLookup;
@@ -107,8 +108,7 @@ public final class RemoteTasks {
             send(exchange, there.target(), body, stream);
             relay(call, stream, there);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         }
         return true;
     }
@@ -251,8 +251,7 @@ public final class RemoteTasks {
         try {
             turn.lockInterruptibly();
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         }
         try {
             response.check();
@@ -301,12 +300,7 @@ public final class RemoteTasks {
     }
 
     static Optional<byte[]> receive(ByteStream stream) throws IOException {
-        try {
-            return stream.receive();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
-        }
+        return Interrupts.callOrFail(stream::receive, "context canceled");
     }
 
     /// If the client leaves, the relay ends when the node has the input that the client sent before.

@@ -53,7 +53,7 @@ public final class ServiceLogCalls {
         router.on("GET", "/services/{id}/logs", this::service).on("GET", "/tasks/{id}/logs", this::task);
     }
 
-    private void service(Call call) throws IOException {
+    private void service(Call call) throws IOException, InterruptedException {
         View view = view();
         Service service = Lookup.service(view, call.name("id"));
         boolean terminal = service.spec()
@@ -64,7 +64,7 @@ public final class ServiceLogCalls {
         stream(call, terminal, now -> now.tasksOf(service.id()));
     }
 
-    private void task(Call call) throws IOException {
+    private void task(Call call) throws IOException, InterruptedException {
         View view = view();
         Task task = Lookup.task(view, call.name("id"));
         boolean terminal = view.revisions()
@@ -93,15 +93,13 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void stream(Call call, boolean terminal, Function<View, Collection<Task>> requested) throws IOException {
+    private void stream(Call call, boolean terminal, Function<View, Collection<Task>> requested)
+            throws IOException, InterruptedException {
         refuseTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (OutputStream out = call.exchange().streamMessages(200, media)) {
             follow(new LogFrames(out, terminal), options, requested);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         }
     }
 

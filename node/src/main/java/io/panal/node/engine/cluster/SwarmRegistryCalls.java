@@ -10,7 +10,6 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
@@ -34,7 +33,7 @@ public final class SwarmRegistryCalls {
 
     /// With `keeper`, waits until this node knows that the registry's images are kept on this node; an empty
     /// `keeper` means that there is no registry.
-    private void show(Call call) throws IOException {
+    private void show(Call call) throws IOException, InterruptedException {
         Optional<String> requested = call.query().first("keeper");
         SwarmRegistry.Status status = awaited(requested);
         Optional<Node> keeper = status.keeper()
@@ -47,21 +46,16 @@ public final class SwarmRegistryCalls {
         JsonBodies.json(call, 200, response);
     }
 
-    private SwarmRegistry.Status awaited(Optional<String> requested) throws IOException {
+    private SwarmRegistry.Status awaited(Optional<String> requested) throws IOException, InterruptedException {
         Optional<Id<Node>> keeper = requested.filter(id -> !id.isEmpty()).map(Id::new);
-        try {
-            SwarmRegistry.Status status = registry.await(
-                    now -> now.isKnown() && (requested.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
-            if (!status.isKnown()) {
-                throw new HttpRefusal(
-                        503,
-                        "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state");
-            }
-            return status;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+        SwarmRegistry.Status status = registry.await(
+                now -> now.isKnown() && (requested.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
+        if (!status.isKnown()) {
+            throw new HttpRefusal(
+                    503,
+                    "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state");
         }
+        return status;
     }
 
     private void clear(Call call) throws IOException {

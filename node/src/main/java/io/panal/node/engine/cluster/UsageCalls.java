@@ -16,7 +16,6 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.node.usage.UsageReport;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.Optional;
 
 /// `/panal/usage`: processor and memory of the swarm, or of one `node`, `service` or `stack`, over the last hour.
@@ -27,24 +26,18 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         router.on("GET", "/panal/services/{id}/scaling", this::scaling);
     }
 
-    private void scaling(Call call) throws IOException {
+    private void scaling(Call call) throws IOException, InterruptedException {
         Service service = Lookup.service(swarm.view(), call.name("id"));
-        try {
-            byte[] json = service.spec().scalePolicy().isEmpty() ? new byte[0] : leader.scaling(service.id());
-            if (json.length == 0) {
-                throw new HttpRefusal(
-                        404,
-                        "service %s does not scale by load"
-                                .formatted(service.spec().name()));
-            }
-            call.exchange().respondJson(200, json);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+        byte[] json = service.spec().scalePolicy().isEmpty() ? new byte[0] : leader.scaling(service.id());
+        if (json.length == 0) {
+            throw new HttpRefusal(
+                    404,
+                    "service %s does not scale by load".formatted(service.spec().name()));
         }
+        call.exchange().respondJson(200, json);
     }
 
-    private void respond(Call call) throws IOException {
+    private void respond(Call call) throws IOException, InterruptedException {
         View state = swarm.copy()
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
         var subject = new SwarmUsage.Subject(
@@ -65,12 +58,7 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
                         .isPresent()) {
             throw new HttpRefusal(404, "no such service or stack");
         }
-        try {
-            JsonBodies.json(call, 200, Codec.JSON.parse(usage.of(state, subject)));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
-        }
+        JsonBodies.json(call, 200, Codec.JSON.parse(usage.of(state, subject)));
     }
 
     private static Optional<String> named(Call call, String kind) {

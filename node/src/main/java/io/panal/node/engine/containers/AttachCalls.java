@@ -21,7 +21,6 @@ import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -142,7 +141,7 @@ public final class AttachCalls {
     }
 
     /// Sends the response's head at once: `docker run` starts the container only after it has received it.
-    private void await(Call call) throws IOException {
+    private void await(Call call) throws IOException, InterruptedException {
         String asked = call.version().isAtLeast(30) ? call.query().text("condition") : "";
         WaitCondition condition = switch (asked) {
             case "", "not-running" -> WaitCondition.NOT_RUNNING;
@@ -159,9 +158,6 @@ public final class AttachCalls {
             ObjectNode status = waited(end);
             deliveries.await(container.id(), others);
             out.write((status + "\n").getBytes(StandardCharsets.UTF_8));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         }
     }
 

@@ -4,6 +4,7 @@ import io.panal.containers.lifecycle.Attachment;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -63,8 +64,7 @@ final class AttachedInput extends OutputStream {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted before the container's start");
+            throw Interrupts.failure("interrupted before the container's start");
         }
     }
 }

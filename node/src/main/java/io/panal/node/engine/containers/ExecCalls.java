@@ -16,13 +16,13 @@ import io.panal.http.Call;
 import io.panal.http.Duplex;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -234,11 +234,7 @@ public final class ExecCalls {
 
     /// Waits for the process's end and publishes it.
     private void follow(Asked exec, Execution execution) {
-        try {
-            publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await())));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
     private Execution begin(Asked exec, StartExecution how) throws IOException {
@@ -278,9 +274,8 @@ public final class ExecCalls {
         try {
             execution.forward(frames::send);
             execution.await();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the client has left");
         }
     }
 
@@ -301,7 +296,7 @@ public final class ExecCalls {
         return from.isDetached();
     }
 
-    private void resize(Call call) throws IOException {
+    private void resize(Call call) throws IOException, InterruptedException {
         int height = size(call, "height");
         int width = size(call, "width");
         Container _ = active(require(call.name("id")).container());
@@ -315,18 +310,13 @@ public final class ExecCalls {
     }
 
     /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
-    private synchronized Asked tried(String id) throws IOException {
+    private synchronized Asked tried(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
-        try {
-            while (!require(id).isTried()) {
-                if (deadline.isOver()) {
-                    throw new HttpRefusal(500, "timeout waiting for exec session ready");
-                }
-                wait(Math.max(1, deadline.left().toMillis()));
+        while (!require(id).isTried()) {
+            if (deadline.isOver()) {
+                throw new HttpRefusal(500, "timeout waiting for exec session ready");
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+            wait(Math.max(1, deadline.left().toMillis()));
         }
         return require(id);
     }

@@ -18,7 +18,6 @@ import io.panal.node.host.ContainerWatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,7 +75,7 @@ public final class StatisticsCalls {
         JsonBodies.json(call, 200, list);
     }
 
-    private void top(Call call) throws IOException {
+    private void top(Call call) throws IOException, InterruptedException {
         Container container = host.settled(call.name("name"));
         if (!container.state().isRunning()) {
             throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
@@ -102,9 +101,6 @@ public final class StatisticsCalls {
             }
             watch.publishLater(container, "top", Map.of(), Instant.now());
             JsonBodies.json(call, 200, node);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         } finally {
             process.destroy();
         }
@@ -141,7 +137,7 @@ public final class StatisticsCalls {
         return next < 0 && line.size() == 0 ? Optional.empty() : Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
-    private void stats(Call call) throws IOException {
+    private void stats(Call call) throws IOException, InterruptedException {
         Container container = lookup.require(call.name("name"));
         boolean stream = call.query().isSet("stream", true);
         boolean oneShot = call.version().isAtLeast(41) && call.query().isSet("one-shot");
@@ -163,9 +159,6 @@ public final class StatisticsCalls {
                 out.flush();
                 before = now;
             } while (stream && containers.find(container.id()).isPresent());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         }
     }
 

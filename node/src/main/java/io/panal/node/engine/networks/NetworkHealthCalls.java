@@ -9,6 +9,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.system.Questions;
 import io.panal.network.plan.Deviation;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerNetworks;
@@ -17,7 +18,6 @@ import io.panal.node.host.NetworkHealth;
 import io.panal.node.swarm.NodeNetworks;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -58,7 +55,7 @@ public final class NetworkHealthCalls {
     /// A node, and the question to it.
     private record Asked(String id, String hostname, Callable<NetworkHealth> question) {}
 
-    private void respond(Call call, boolean mending) throws IOException {
+    private void respond(Call call, boolean mending) throws IOException, InterruptedException {
         List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
         // Uses this manager's own copy, because the check is most useful when there is no leader.
         Optional<View> state = swarm.copy();
@@ -68,7 +65,7 @@ public final class NetworkHealthCalls {
         List<Asked> asked =
                 state.isPresent() ? inSwarm(state.get(), requested, mending) : List.of(here(requested, mending));
         asked = call.query().text("compare").equals("false") ? List.of() : asked;
-        List<Future<NetworkHealth>> responses = responses(asked);
+        List<Future<NetworkHealth>> responses = Questions.askAll(asked, Asked::question, TIMEOUT);
         Map<String, String> cutOff = state.map(Problems::cutOff).orElse(Map.of());
         for (int at = 0; at < asked.size(); at++) {
             ObjectNode node = nodes.addObject();
@@ -111,20 +108,8 @@ public final class NetworkHealthCalls {
         return new Asked(id, hostname, () -> local.health(mending));
     }
 
-    private static List<Future<NetworkHealth>> responses(List<Asked> asked) throws IOException {
-        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            return askers.invokeAll(
-                    asked.stream().map(Asked::question).toList(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
-        } finally {
-            askers.shutdownNow();
-        }
-    }
-
-    private static void put(ObjectNode node, Asked asked, Future<NetworkHealth> response) throws IOException {
+    private static void put(ObjectNode node, Asked asked, Future<NetworkHealth> response)
+            throws IOException, InterruptedException {
         node.put("ID", asked.id()).put("Hostname", asked.hostname());
         NetworkHealth health = new NetworkHealth(List.of(), List.of());
         String error = "";
@@ -137,9 +122,6 @@ public final class NetworkHealthCalls {
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
             error = String.valueOf(cause == null ? failed.getMessage() : cause.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         }
         node.put("Error", error);
         ArrayNode differences = node.putArray("Differences");

@@ -11,7 +11,6 @@ import io.panal.node.engine.formats.Times;
 import io.panal.node.host.EngineEvent;
 import io.panal.node.host.EventFeed;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -46,7 +45,7 @@ public final class EventCalls {
         router.on("GET", "/events", this::events);
     }
 
-    private void events(Call call) throws IOException {
+    private void events(Call call) throws IOException, InterruptedException {
         Filters filters = Filters.of(call.query());
         Optional<Instant> until = Times.parse(call.query().text("until"));
         // `since=0`, or `until` alone, asks for all stored events.
@@ -70,9 +69,6 @@ public final class EventCalls {
                             && isKnown(event, call.version()),
                     until,
                     new Lines(call, out));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
         }
     }
 

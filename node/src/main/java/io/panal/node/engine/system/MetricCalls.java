@@ -10,7 +10,6 @@ import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.health.Diagnosis;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,8 @@ public final class MetricCalls {
         router.on(
                         "GET",
                         "/panal/problems",
-                        call -> JsonBodies.json(call, 200, diagnose(call.query().isSet("fresh"))))
+                        call -> JsonBodies.json(
+                                call, 200, health.diagnose(call.query().isSet("fresh"))))
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
@@ -51,7 +51,7 @@ public final class MetricCalls {
         return router;
     }
 
-    private void metrics(Call call) throws IOException {
+    private void metrics(Call call) throws IOException, InterruptedException {
         var out = new Exposition();
         host.write(out);
         swarm.write(out);
@@ -88,7 +88,7 @@ public final class MetricCalls {
     }
 
     /// Callers without a login get no causes of services, volumes and alerts, which may quote a program's output.
-    private void health(Call call, boolean isStranger) throws IOException {
+    private void health(Call call, boolean isStranger) throws IOException, InterruptedException {
         Diagnosis found = recent();
         List<String> lines = found.problems().stream()
                 .filter(problem -> problem.severity() != Condition.Severity.NOTE)
@@ -109,33 +109,16 @@ public final class MetricCalls {
     }
 
     /// Anybody may ask the open routes, and must not keep the leader busy.
-    private synchronized Diagnosis recent() throws IOException {
+    private synchronized Diagnosis recent() throws IOException, InterruptedException {
         if (reused.isOver()) {
-            last = Optional.of(diagnose(last.isEmpty()));
+            last = Optional.of(health.diagnose(last.isEmpty()));
             reused = Deadline.after(Duration.ofSeconds(1));
         }
         return last.orElseThrow();
     }
 
-    private Diagnosis diagnose(boolean isFresh) throws IOException {
-        try {
-            return health.diagnose(isFresh);
-        } catch (InterruptedException _) {
-            throw left();
-        }
-    }
-
-    private void testAlert(Call call) throws IOException {
-        try {
-            health.testAlert(call.name("name"));
-        } catch (InterruptedException _) {
-            throw left();
-        }
+    private void testAlert(Call call) throws IOException, InterruptedException {
+        health.testAlert(call.name("name"));
         JsonBodies.json(call, 200, Map.of());
-    }
-
-    private static InterruptedIOException left() {
-        Thread.currentThread().interrupt();
-        return new InterruptedIOException("the client has left");
     }
 }
