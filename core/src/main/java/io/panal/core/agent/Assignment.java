@@ -83,40 +83,12 @@ public record Assignment(
 
     /// The same task with these published ports of the node.
     public Assignment publishing(List<PortConfig> ports) {
-        return new Assignment(
-                task,
-                slot,
-                desired,
-                service,
-                spec,
-                extensions,
-                ports,
-                attachments,
-                onIngress,
-                onHost,
-                files,
-                registryAuth,
-                managerDigest,
-                volumes);
+        return with(extensions, ports, files);
     }
 
     /// The same task with hooks whose images the node has pulled, under the names in its store.
     public Assignment hooked(ServiceExtensions.Hooks hooks) {
-        return new Assignment(
-                task,
-                slot,
-                desired,
-                service,
-                spec,
-                extensions.map(original -> new TaskExtensions(hooks, original.host())),
-                hostPorts,
-                attachments,
-                onIngress,
-                onHost,
-                files,
-                registryAuth,
-                managerDigest,
-                volumes);
+        return with(extensions.map(original -> new TaskExtensions(hooks, original.host())), hostPorts, files);
     }
 
     /// The same task with other contents of its secrets and configs.
@@ -126,6 +98,11 @@ public record Assignment(
         }
         Map<String, String> changed = new TreeMap<>(files);
         changed.replaceAll((_, content) -> change.apply(content));
+        return with(extensions, hostPorts, changed);
+    }
+
+    private Assignment with(
+            Optional<TaskExtensions> extensions, List<PortConfig> hostPorts, Map<String, String> files) {
         return new Assignment(
                 task,
                 slot,
@@ -137,7 +114,7 @@ public record Assignment(
                 attachments,
                 onIngress,
                 onHost,
-                changed,
+                files,
                 registryAuth,
                 managerDigest,
                 volumes);

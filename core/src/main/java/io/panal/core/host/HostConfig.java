@@ -117,24 +117,7 @@ public record HostConfig(
                 namespaces.runtime().isEmpty() ? usualRuntime : namespaces.runtime(),
                 namespaces.usernsMode(),
                 namespaces.isolation());
-        return new HostConfig(
-                resources,
-                rights,
-                other,
-                files,
-                names,
-                diskRates,
-                logConfig,
-                portBindings,
-                publishAllPorts,
-                restartPolicy,
-                autoRemove,
-                init,
-                oomScoreAdj,
-                oomKillDisable,
-                memorySwappiness,
-                annotations,
-                consoleSize);
+        return withNeighbours(other, names);
     }
 
     /// Its file systems besides its image.
@@ -205,53 +188,26 @@ public record HostConfig(
     /// @param whole    for all disks together
     /// @param byDevice for single disks
     public HostConfig weighted(boolean whole, boolean byDevice) {
-        return new HostConfig(
-                whole ? resources : resources.unweighted(),
-                rights,
-                namespaces,
-                files,
-                names,
-                byDevice ? diskRates : diskRates.unweighted(),
-                logConfig,
-                portBindings,
-                publishAllPorts,
-                restartPolicy,
-                autoRemove,
-                init,
-                oomScoreAdj,
-                oomKillDisable,
-                memorySwappiness,
-                annotations,
-                consoleSize);
+        DiskRates rates = byDevice ? diskRates : diskRates.unweighted();
+        return withLimits(whole ? resources : resources.unweighted(), rates, restartPolicy);
     }
 
     /// The same container with these links.
     public HostConfig linking(List<String> links) {
-        return new HostConfig(
-                resources,
-                rights,
-                namespaces,
-                files,
-                new Names(names.dns(), names.dnsOptions(), names.dnsSearch(), names.extraHosts(), links),
-                diskRates,
-                logConfig,
-                portBindings,
-                publishAllPorts,
-                restartPolicy,
-                autoRemove,
-                init,
-                oomScoreAdj,
-                oomKillDisable,
-                memorySwappiness,
-                annotations,
-                consoleSize);
+        var linked = new Names(names.dns(), names.dnsOptions(), names.dnsSearch(), names.extraHosts(), links);
+        return withNeighbours(namespaces, linked);
     }
 
     /// The same container with another restart policy, and with its processor limit as a quota. Empty fields
     /// change nothing.
     public HostConfig updated(Optional<RestartPolicy> policy, long cpuQuota) {
+        Resources limits = cpuQuota == 0 ? resources : resources.measuredBy(cpuQuota);
+        return withLimits(limits, diskRates, policy.or(() -> restartPolicy));
+    }
+
+    private HostConfig withNeighbours(Namespaces namespaces, Names names) {
         return new HostConfig(
-                cpuQuota == 0 ? resources : resources.measuredBy(cpuQuota),
+                resources,
                 rights,
                 namespaces,
                 files,
@@ -260,7 +216,28 @@ public record HostConfig(
                 logConfig,
                 portBindings,
                 publishAllPorts,
-                policy.or(() -> restartPolicy),
+                restartPolicy,
+                autoRemove,
+                init,
+                oomScoreAdj,
+                oomKillDisable,
+                memorySwappiness,
+                annotations,
+                consoleSize);
+    }
+
+    private HostConfig withLimits(Resources resources, DiskRates diskRates, Optional<RestartPolicy> restartPolicy) {
+        return new HostConfig(
+                resources,
+                rights,
+                namespaces,
+                files,
+                names,
+                diskRates,
+                logConfig,
+                portBindings,
+                publishAllPorts,
+                restartPolicy,
                 autoRemove,
                 init,
                 oomScoreAdj,

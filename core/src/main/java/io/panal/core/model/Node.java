@@ -95,16 +95,8 @@ public record Node(
     }
 
     public Node registered(Description said, String address) {
-        return new Node(
-                id,
-                meta,
-                spec,
-                Optional.of(said),
-                new Status(State.READY, "", address, Optional.empty()),
-                managerAddress,
-                attachments,
-                observed,
-                specSince);
+        var ready = new Status(State.READY, "", address, Optional.empty());
+        return new Node(id, meta, spec, Optional.of(said), ready, managerAddress, attachments, observed, specSince);
     }
 
     public Node heard(State state, String message) {

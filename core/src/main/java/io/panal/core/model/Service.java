@@ -70,28 +70,22 @@ public record Service(
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
     public Service reverted(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
-        return new Service(
-                id,
-                meta,
-                withPresentCount(previous),
-                previousRevision,
-                Optional.of(spec),
-                endpoint,
-                Optional.of(status),
-                jobStatus,
-                rebalance,
-                deployment,
-                scalingUnder(previous));
+        return returnedTo(previous, previousRevision, status, Optional.of(spec));
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
     public Service rolledBack(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
+        return returnedTo(previous, previousRevision, status, Optional.empty());
+    }
+
+    private Service returnedTo(
+            ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status, Optional<ServiceSpec> kept) {
         return new Service(
                 id,
                 meta,
                 withPresentCount(previous),
                 previousRevision,
-                Optional.empty(),
+                kept,
                 endpoint,
                 Optional.of(status),
                 jobStatus,
@@ -110,18 +104,7 @@ public record Service(
     public Service switchedTo(long count, Instant now) {
         ServiceSpec next = count == 0 ? spec.withReplicas(0) : spec.withScaledCount(count);
         Scaling noted = scaling.orElse(Scaling.NONE).switchedTo(next.replicas(), now);
-        return new Service(
-                id,
-                meta,
-                next,
-                revision,
-                previousSpec,
-                endpoint,
-                updateStatus,
-                jobStatus,
-                rebalance,
-                deployment,
-                Optional.of(noted));
+        return withScaling(next, noted);
     }
 
     /// Whether it scales by load, and has no tasks until a user gives it a count above zero.
@@ -140,10 +123,25 @@ public record Service(
 
     /// The leader has followed the load. That is no update: the previous spec stays.
     public Service scaled(long count, Scaling next) {
+        Scaling based = next.baseVersion() > 0
+                ? next
+                : next.withBaseVersion(meta.version().index());
+        return withScaling(spec.withScaledCount(count), based);
+    }
+
+    /// Begins an update of a sleeping service with one task, so that a broken version fails before a request
+    /// comes.
+    public Service awakenedForUpdate(Instant now) {
+        Scaling woken = scaling.orElse(Scaling.NONE).stepped(new Scaling.Step(now, 1, "an update is tried: 1"));
+        var status = new UpdateStatus(UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress");
+        return withScaling(spec.withScaledCount(1), woken).updating(status);
+    }
+
+    private Service withScaling(ServiceSpec counted, Scaling next) {
         return new Service(
                 id,
                 meta,
-                spec.withScaledCount(count),
+                counted,
                 revision,
                 previousSpec,
                 endpoint,
@@ -151,28 +149,7 @@ public record Service(
                 jobStatus,
                 rebalance,
                 deployment,
-                Optional.of(
-                        next.baseVersion() > 0
-                                ? next
-                                : next.withBaseVersion(meta.version().index())));
-    }
-
-    /// Begins an update of a sleeping service with one task, so that a broken version fails before a request
-    /// comes.
-    public Service awakenedForUpdate(Instant now) {
-        return new Service(
-                id,
-                meta,
-                spec.withScaledCount(1),
-                revision,
-                previousSpec,
-                endpoint,
-                Optional.of(new UpdateStatus(
-                        UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress")),
-                jobStatus,
-                rebalance,
-                deployment,
-                Optional.of(scaling.orElse(Scaling.NONE).stepped(new Scaling.Step(now, 1, "an update is tried: 1"))));
+                Optional.of(next));
     }
 
     /// Whether no user has changed it after this version, and the leader has scaled it.
