@@ -5,7 +5,6 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.AgentEvent.FoundTask.Condition;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
@@ -62,7 +61,7 @@ final class SimulatedContainers {
         }
 
         String image() {
-            return order.spec().containerSpec().map(ContainerSpec::image).orElse("");
+            return order.spec().image();
         }
     }
 
@@ -190,7 +189,7 @@ final class SimulatedContainers {
 
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
-        String image = order.spec().containerSpec().map(ContainerSpec::image).orElse("");
+        String image = order.spec().image();
         Optional<String> refusal = images.refusalOf(image).or(() -> volumes.refusal(order));
         if (refusal.isPresent()) {
             tell(new AgentEvent.Failed(task, refusal.get()));

@@ -1,5 +1,6 @@
 package io.panal.builder.dockerfile;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,18 @@ record Instruction(
     /// Splits the arguments into words.
     List<String> split(Map<String, String> variables) throws BuildException {
         return WordSplitter.split(rest, variables, place.escape(), budget);
+    }
+
+    /// The words of its JSON list, or else of its text, with variables filled in.
+    List<String> words(Map<String, String> variables) throws BuildException {
+        if (list().isEmpty()) {
+            return split(variables);
+        }
+        List<String> filled = new ArrayList<>();
+        for (String word : list().get()) {
+            filled.add(fill(word, variables));
+        }
+        return filled;
     }
 
     /// Replaces variables in a part of the instruction.

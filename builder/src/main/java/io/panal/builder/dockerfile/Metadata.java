@@ -77,7 +77,7 @@ final class Metadata {
                 yield "EXPOSE " + String.join(" ", ports);
             }
             case "VOLUME" -> {
-                List<String> volumes = volumes(instruction, variables);
+                List<String> volumes = instruction.words(variables);
                 volumes.forEach(volume -> draft.member("Volumes", volume));
                 yield "VOLUME [%s]".formatted(String.join(" ", volumes));
             }
@@ -95,17 +95,6 @@ final class Metadata {
             }
             default -> throw instruction.refuse(instruction.word() + " is not a valid change command");
         };
-    }
-
-    private static List<String> volumes(Instruction instruction, Map<String, String> variables) throws BuildException {
-        if (instruction.list().isEmpty()) {
-            return instruction.split(variables);
-        }
-        List<String> volumes = new ArrayList<>();
-        for (String path : instruction.list().get()) {
-            volumes.add(instruction.fill(path, variables));
-        }
-        return volumes;
     }
 
     /// Docker also accepts the form of `--publish` here, and ignores the host's part.

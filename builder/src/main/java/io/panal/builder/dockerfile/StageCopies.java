@@ -3,7 +3,6 @@ package io.panal.builder.dockerfile;
 import io.panal.containers.store.StoredImage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,21 +24,10 @@ final class StageCopies implements AutoCloseable {
         this.context = context;
         this.instruction = instruction;
         this.variables = variables;
-        this.words = words(instruction, variables);
+        this.words = instruction.words(variables);
         String source = instruction.flag("from");
         this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.source(source, stage));
         this.gathering = new CopySources(instruction, builder.here().scratch());
-    }
-
-    private static List<String> words(Instruction instruction, Map<String, String> variables) throws BuildException {
-        if (instruction.list().isEmpty()) {
-            return instruction.split(variables);
-        }
-        List<String> filled = new ArrayList<>();
-        for (String word : instruction.list().get()) {
-            filled.add(instruction.fill(word, variables));
-        }
-        return filled;
     }
 
     /// Identifies all files of an image.

@@ -2,6 +2,7 @@ package io.panal.cli.machine;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
+import io.panal.kernel.disk.Directories;
 import io.panal.machines.MachineWarmUp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,10 +40,8 @@ public final class MachineRehearsal {
             MachineWarmUp.run(directory);
             io.panal.cli.CommandWarmUp.overTls(directory);
         } finally {
-            try (var files = Files.list(directory)) {
-                for (Path file : files.toList()) {
-                    Files.delete(file);
-                }
+            for (Path file : Directories.list(directory)) {
+                Files.delete(file);
             }
             Files.delete(directory);
         }

@@ -7,6 +7,7 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarEntry.Owner;
 import io.panal.images.archive.TarWriter;
+import io.panal.kernel.disk.Directories;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The archive of a directory that an image is built from, without what `.dockerignore` excludes.
 final class BuildContext {
@@ -75,10 +75,7 @@ final class BuildContext {
     }
 
     private void addBelow(Path directory, String above) throws IOException {
-        List<Path> files;
-        try (Stream<Path> listed = Files.list(directory)) {
-            files = listed.sorted().toList();
-        }
+        List<Path> files = Directories.list(directory).stream().sorted().toList();
         for (Path file : files) {
             String name = above + FileNames.text(file.getFileName());
             boolean isIncluded = !isExcluded(name);

@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.impl.ServerImplUtils;
@@ -85,10 +85,9 @@ record Generation(long number) {
         if (Files.exists(directory(settings)) || !Files.exists(settings.log())) {
             return;
         }
-        List<Path> previous;
-        try (Stream<Path> all = Files.list(settings.log())) {
-            previous = all.filter(Files::isDirectory).toList();
-        }
+        List<Path> previous = Directories.list(settings.log()).stream()
+                .filter(Files::isDirectory)
+                .toList();
         if (previous.size() == 1) {
             Files.move(previous.getFirst(), directory(settings), StandardCopyOption.ATOMIC_MOVE);
         }

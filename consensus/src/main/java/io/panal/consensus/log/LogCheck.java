@@ -2,6 +2,7 @@ package io.panal.consensus.log;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -36,7 +37,10 @@ final class LogCheck {
             }
         }
         dropIfUnreadable(settings.addresses());
-        if (list(settings.log()).stream().filter(Files::isDirectory).count() > 1) {
+        if (Directories.listIfPresent(settings.log()).stream()
+                        .filter(Files::isDirectory)
+                        .count()
+                > 1) {
             throw new DamagedLogException(
                     settings.log(), "it contains two logs, as when a backup is unpacked over the directory swarm");
         }
@@ -71,19 +75,10 @@ final class LogCheck {
         }
     }
 
-    private static List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        }
-    }
-
     /// @return its index; -1 if there is none
     private static long newestSnapshot(Path directory) throws IOException {
         long newest = -1;
-        for (Path file : list(directory)) {
+        for (Path file : Directories.listIfPresent(directory)) {
             if (SimpleStateMachineStorage.SNAPSHOT_REGEX
                     .matcher(file.getFileName().toString())
                     .matches()) {
@@ -112,7 +107,7 @@ final class LogCheck {
 
     /// @return the term of the last entry; -1 if there is none
     private static long verifySegments(Path directory, long snapshot, Path extent) throws IOException {
-        List<SegmentFile> segments = list(directory).stream()
+        List<SegmentFile> segments = Directories.listIfPresent(directory).stream()
                 .flatMap(file -> SegmentFile.of(file).stream())
                 .sorted(Comparator.comparingLong(SegmentFile::first))
                 .toList();

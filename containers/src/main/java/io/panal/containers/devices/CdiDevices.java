@@ -1,5 +1,6 @@
 package io.panal.containers.devices;
 
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,12 +168,10 @@ public final class CdiDevices {
     private static void read(Path directory, Known known) throws IOException {
         Map<String, Described> found = new TreeMap<>();
         Set<String> twice = new HashSet<>();
-        List<Path> files;
-        try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(file -> file.toString().matches(".*\\.(json|yaml)"))
-                    .sorted()
-                    .toList();
-        }
+        List<Path> files = Directories.list(directory).stream()
+                .filter(file -> file.toString().matches(".*\\.(json|yaml)"))
+                .sorted()
+                .toList();
         for (Path path : files) {
             try {
                 CdiFile file = CdiFile.read(path);

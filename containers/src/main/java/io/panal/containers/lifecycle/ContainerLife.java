@@ -216,8 +216,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             restartAt = Optional.empty();
             effects.add(new LifeEffect.CreateTask(true));
         } else if (hasCome(giveUpAt, now)) {
-            giveUp(new ContainersException(
-                    Reason.FAILED,
+            giveUp(ContainersException.failed(
                     "container %s did not end within %d s of being killed".formatted(id, KILL_TIMEOUT.toSeconds())));
         } else if (hasCome(killAt, now)) {
             killAt = Optional.empty();
@@ -395,7 +394,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
     private void startFailed(IOException reason, Instant now) {
         String words = String.valueOf(reason.getMessage());
-        int code = CommandExit.of(new ContainersException(Reason.FAILED, words), CommandExit.NOT_STARTED);
+        int code = CommandExit.of(ContainersException.failed(words), CommandExit.NOT_STARTED);
         LifeRecord next = record.in(startedInVain(code, words));
         effects.add(new LifeEffect.Release());
         // StartTask may have stored its record, so this one is stored even if it is the same as before.

@@ -110,8 +110,7 @@ final class ContainerRecords {
         return settings.defaults()
                 .runtimes()
                 .find(name)
-                .orElseThrow(() -> new ContainersException(
-                        ContainersException.Reason.INVALID, "unknown or invalid runtime name: " + name));
+                .orElseThrow(() -> ContainersException.invalid("unknown or invalid runtime name: " + name));
     }
 
     /// The runtime's options for a container's task. Only runc's shim has options.

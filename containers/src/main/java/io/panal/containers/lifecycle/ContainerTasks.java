@@ -222,7 +222,7 @@ final class ContainerTasks {
                         end(container, task.getExitStatus(), ContainerRecords.instant(task.getExitedAt())));
             case CREATED -> new LifeEvent.FoundUnstarted(Instant.now());
             case UNKNOWN, UNRECOGNIZED ->
-                throw new ContainersException(Reason.FAILED, "the task has the state " + task.getStatus());
+                throw ContainersException.failed("the task has the state " + task.getStatus());
         };
     }
 

@@ -11,7 +11,6 @@ import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NamesPlan;
@@ -209,7 +208,7 @@ public final class Containers implements AutoCloseable {
     public Container create(ContainerPlan plan) throws IOException {
         Stopwatch begin = Stopwatch.started();
         var image = images.find(plan.image())
-                .orElseThrow(() -> new ContainersException(Reason.MISSING, "No such image: " + plan.image()));
+                .orElseThrow(() -> ContainersException.missing("No such image: " + plan.image()));
         tracked.claim(plan.name(), plan.id());
         try {
             var container = creation.create(plan, image);

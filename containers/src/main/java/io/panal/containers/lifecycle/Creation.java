@@ -2,7 +2,6 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.HostFiles;
@@ -66,7 +65,7 @@ final class Creation {
         VolumeMounts.requireResponses(plan);
         var mistake = onUserPaths(plan, () -> RuntimeSpecification.mistake(plan));
         if (mistake.isPresent()) {
-            throw new ContainersException(Reason.INVALID, mistake.get());
+            throw ContainersException.invalid(mistake.get());
         }
         var chain = ImageDocuments.chain(image.configuration().layers());
         var top = chain.isEmpty() ? "" : chain.getLast();
@@ -150,8 +149,8 @@ final class Creation {
             return arguments;
         }
         if (InitProgram.find().isEmpty()) {
-            throw new ContainersException(
-                    Reason.INVALID, "no init program on this host; install one, on Debian: apt-get install tini");
+            throw ContainersException.invalid(
+                    "no init program on this host; install one, on Debian: apt-get install tini");
         }
         return Stream.concat(Stream.of(InitProgram.INSIDE, "--"), arguments.stream())
                 .toList();

@@ -56,7 +56,7 @@ final class DeviceInjection {
         try {
             devices.give(wishes.get(), specification);
         } catch (IOException missing) {
-            throw new ContainersException(ContainersException.Reason.FAILED, String.valueOf(missing.getMessage()));
+            throw ContainersException.failed(String.valueOf(missing.getMessage()));
         }
         records.specify(plan.id(), JsonMapper.shared().writeValueAsBytes(specification));
     }

@@ -94,7 +94,7 @@ final class Executions {
     static ObjectNode process(JsonNode first, ExecPlan plan, Optional<Accounts.Identity> user, long ofHost)
             throws ContainersException {
         if (plan.arguments().isEmpty()) {
-            throw new ContainersException(ContainersException.Reason.INVALID, "No exec command specified");
+            throw ContainersException.invalid("No exec command specified");
         }
         var capabilities = plan.privileged()
                 ? Capabilities.of(allowingAll(), ofHost)

@@ -174,8 +174,7 @@ public final class FileArchive {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             boolean isDirectory = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS);
             if (comesDirectory != isDirectory && !replaces) {
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
+                throw ContainersException.invalid(
                         comesDirectory
                                 ? "cannot overwrite non-directory \"%s\" with directory \"%s\""
                                         .formatted(target, directory)
@@ -201,8 +200,7 @@ public final class FileArchive {
                 }
             }
             case CHARACTER_DEVICE, BLOCK_DEVICE, PIPE ->
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
+                throw ContainersException.invalid(
                         "devices and pipes cannot be copied into a container: " + FileNames.shown(entry.name()));
         }
         setOwner(entry, target);

@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,11 +83,8 @@ final class Leftovers {
     }
 
     private static Set<String> names(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return Set.of();
-        }
-        try (var entries = Files.list(directory)) {
-            return entries.map(entry -> entry.getFileName().toString()).collect(Collectors.toSet());
-        }
+        return Directories.listIfPresent(directory).stream()
+                .map(entry -> entry.getFileName().toString())
+                .collect(Collectors.toSet());
     }
 }

@@ -3,7 +3,6 @@ package io.panal.containers.lifecycle;
 import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.specification.AppArmor;
 import io.panal.containers.specification.Propagation;
@@ -89,7 +88,7 @@ final class Lifecycle {
             return failed(container, effect, failed);
         } catch (RuntimeException bug) {
             LOG.log(Level.ERROR, "a step in a container's life is broken id=" + container.id(), bug);
-            return failed(container, effect, new ContainersException(Reason.FAILED, bug.toString()));
+            return failed(container, effect, ContainersException.failed(bug.toString()));
         }
     }
 

@@ -98,8 +98,7 @@ final class RootFiles {
     private static void awaitWordOf(CountDownLatch end, String id) throws ContainersException {
         try {
             if (!end.await(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new ContainersException(
-                        ContainersException.Reason.FAILED, "containerd has not reported the end of %s".formatted(id));
+                throw ContainersException.failed("containerd has not reported the end of %s".formatted(id));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

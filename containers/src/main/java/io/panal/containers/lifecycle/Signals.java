@@ -8,7 +8,6 @@ import java.util.Map;
 /// Reads names of signals, in the form of kill(1) and Docker.
 public final class Signals {
     public static final int KILL = 9;
-    public static final int TERMINATE = 15;
 
     /// The position in the list is the signal's number on x86-64 and ARM. Source: signal(7).
     private static final List<String> NAMES = List.of(
@@ -46,6 +45,6 @@ public final class Signals {
     }
 
     private static ContainersException invalid(String text) {
-        return new ContainersException(ContainersException.Reason.INVALID, "invalid signal: " + text);
+        return ContainersException.invalid("invalid signal: " + text);
     }
 }

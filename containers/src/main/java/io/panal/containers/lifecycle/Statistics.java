@@ -67,15 +67,12 @@ public record Statistics(Instant at, Processor processor, Memory memory, long pi
         var request = MetricsRequest.newBuilder().addFilters("id==" + id).build();
         var metrics = Containerd.call(() -> containerd.tasks().metrics(request)).getMetricsList();
         if (metrics.isEmpty()) {
-            throw new ContainersException(
-                    ContainersException.Reason.MISSING, "containerd has no metrics of container %s now".formatted(id));
+            throw ContainersException.missing("containerd has no metrics of container %s now".formatted(id));
         }
         try {
             return of(metrics.getFirst(), ControlGroups.memory(group));
         } catch (InvalidProtocolBufferException broken) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED,
-                    "cannot read the metrics that containerd sent: " + broken.getMessage());
+            throw ContainersException.failed("cannot read the metrics that containerd sent: " + broken.getMessage());
         }
     }
 

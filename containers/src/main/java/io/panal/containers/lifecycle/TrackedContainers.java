@@ -1,7 +1,6 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.ContainersException.Reason;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -37,8 +36,7 @@ final class TrackedContainers {
     void claim(String name, String id) throws ContainersException {
         var holder = idsByName.putIfAbsent(name, id);
         if (holder != null && !holder.equals(id)) {
-            throw new ContainersException(
-                    Reason.CONFLICT,
+            throw ContainersException.conflict(
                     "Conflict. The container name \"/%s\" is already in use by container \"%s\". You have to remove (or rename) that container to be able to reuse that name."
                             .formatted(name, holder));
         }
@@ -73,10 +71,10 @@ final class TrackedContainers {
     }
 
     static ContainersException missing(String id) {
-        return new ContainersException(Reason.MISSING, "No such container: " + id);
+        return ContainersException.missing("No such container: " + id);
     }
 
     static ContainersException notRunning(String id) {
-        return new ContainersException(Reason.CONFLICT, "container %s is not running".formatted(id));
+        return ContainersException.conflict("container %s is not running".formatted(id));
     }
 }

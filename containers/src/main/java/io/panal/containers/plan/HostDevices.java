@@ -24,8 +24,7 @@ public final class HostDevices {
             String access = device.cgroupPermissions();
             if (!source.startsWith("/")
                     || !(access.isEmpty() || ACCESS.matcher(access).matches())) {
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
+                throw ContainersException.invalid(
                         "invalid device: %s:%s:%s: expected an absolute path, and an access of r, w and m"
                                 .formatted(source, target, access));
             }
@@ -41,8 +40,7 @@ public final class HostDevices {
         for (String text : asked) {
             Matcher rule = RULE.matcher(text);
             if (!rule.matches()) {
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID, "invalid device cgroup rule format: '%s'".formatted(text));
+                throw ContainersException.invalid("invalid device cgroup rule format: '%s'".formatted(text));
             }
             rules.add(new IsolationPlan.DeviceRule(
                     rule.group(1).charAt(0), number(rule.group(2)), number(rule.group(3)), rule.group(4)));

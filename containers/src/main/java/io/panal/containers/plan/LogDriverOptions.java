@@ -68,9 +68,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         String size = said("max-size", usual);
         return new LogPlan(
                 true,
-                Sizes.parse(size)
-                        .orElseThrow(() -> new ContainersException(
-                                ContainersException.Reason.INVALID, "invalid size: '%s'".formatted(size))),
+                Sizes.parse(size).orElseThrow(() -> ContainersException.invalid("invalid size: '%s'".formatted(size))),
                 count(said("max-file", usual)),
                 attributes.isEmpty() ? Optional.empty() : Optional.of(attributes),
                 isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty(),
@@ -137,7 +135,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     }
 
     private static ContainersException invalid(String reason) {
-        return new ContainersException(ContainersException.Reason.INVALID, reason);
+        return ContainersException.invalid(reason);
     }
 
     private Map<String, String> attributes(Subject subject) throws ContainersException {

@@ -95,9 +95,7 @@ public final class Capabilities {
             var upper = text.toUpperCase(Locale.ROOT);
             var name = upper.equals("ALL") || upper.startsWith("CAP_") ? upper : "CAP_" + upper;
             if (!name.equals("ALL") && !ALL.contains(name)) {
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
-                        "invalid %s: unknown capability: \"%s\"".formatted(field, name));
+                throw ContainersException.invalid("invalid %s: unknown capability: \"%s\"".formatted(field, name));
             }
             names.add(name);
         }

@@ -1,12 +1,12 @@
 package io.panal.containers.specification;
 
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// Redirects mounts of Docker's directories and socket to Panal's, on a host without Docker. Monitoring agents and
 /// log collectors mount them.
@@ -49,25 +49,15 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
 
     /// Empty directories do not count as Docker, because an administrator may have created them for mounts.
     private boolean isDockerHere() throws IOException {
-        if (!Files.isDirectory(docker)) {
-            return false;
-        }
-        try (Stream<Path> entries = Files.list(docker)) {
-            for (Path entry : entries.toList()) {
-                if (!SHARED.contains(entry.getFileName().toString()) || !isEmpty(entry)) {
-                    return true;
-                }
+        for (Path entry : Directories.listIfPresent(docker)) {
+            if (!SHARED.contains(entry.getFileName().toString()) || !isEmpty(entry)) {
+                return true;
             }
-            return false;
         }
+        return false;
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.findAny().isEmpty();
-        }
+        return Files.isDirectory(directory) && Directories.isEmpty(directory);
     }
 }

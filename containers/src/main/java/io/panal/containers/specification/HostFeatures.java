@@ -77,18 +77,14 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
     static DeviceNode disk(String path) throws IOException {
         var named = Path.of(path);
         if (!Files.exists(named)) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID, "stat %s: no such file or directory".formatted(path));
+            throw ContainersException.invalid("stat %s: no such file or directory".formatted(path));
         }
         return DeviceNode.at(named.toRealPath())
-                .orElseThrow(() -> new ContainersException(
-                        ContainersException.Reason.INVALID, "%s is not a device node".formatted(path)));
+                .orElseThrow(() -> ContainersException.invalid("%s is not a device node".formatted(path)));
     }
 
     private static ContainersException noDevice(IsolationPlan.Device requested, String reason) {
-        return new ContainersException(
-                ContainersException.Reason.INVALID,
-                "error gathering device information while adding custom device \"%s\": %s"
-                        .formatted(requested.source(), reason));
+        return ContainersException.invalid("error gathering device information while adding custom device \"%s\": %s"
+                .formatted(requested.source(), reason));
     }
 }

@@ -85,8 +85,7 @@ public final class ImageMounts {
         try {
             HostMounts.bindBelow(whole, part, place);
         } catch (IOException missing) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
+            throw ContainersException.invalid(
                     "cannot access path %s of image %s: %s".formatted(part, image.name(), missing.getMessage()));
         } finally {
             // The bind mount remains.

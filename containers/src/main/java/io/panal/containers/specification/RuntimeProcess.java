@@ -37,7 +37,7 @@ public record RuntimeProcess(
         var arguments = new ArrayList<String>(plan.entrypoint().orElse(image.entrypoint()));
         arguments.addAll(plan.command().orElse(plan.entrypoint().isPresent() ? List.of() : image.command()));
         if (arguments.isEmpty()) {
-            throw new ContainersException(ContainersException.Reason.INVALID, "no command specified");
+            throw ContainersException.invalid("no command specified");
         }
         return arguments;
     }

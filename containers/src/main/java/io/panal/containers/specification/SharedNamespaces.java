@@ -57,9 +57,8 @@ public final class SharedNamespaces {
             String kind = shared.getKey();
             int pid = processes
                     .of(shared.getValue())
-                    .orElseThrow(() -> new ContainersException(
-                            ContainersException.Reason.FAILED,
-                            "failed to join %s namespace: container %s is not running"
+                    .orElseThrow(
+                            () -> ContainersException.failed("failed to join %s namespace: container %s is not running"
                                     .formatted(kind.toUpperCase(Locale.ROOT), shared.getValue())));
             Path place = place(directory, kind);
             if (!Files.exists(place)) {

@@ -1,7 +1,6 @@
 package io.panal.containers.specification;
 
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.core.text.Architectures;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +72,7 @@ final class UserSeccompProfile {
     }
 
     private static ContainersException refusal(String reason) {
-        return new ContainersException(Reason.INVALID, reason);
+        return ContainersException.invalid(reason);
     }
 
     private static void copy(JsonNode from, ObjectNode to, String key) {

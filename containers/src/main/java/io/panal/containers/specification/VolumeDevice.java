@@ -31,8 +31,7 @@ record VolumeDevice(String type, String source, List<String> options) {
         try {
             HostMounts.mount(type, source, target, resolved());
         } catch (IOException refused) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED,
+            throw ContainersException.failed(
                     "error while mounting volume '%s': failed to mount local volume: mount %s:%s: %s"
                             .formatted(target, source, target, refused.getMessage()));
         }

@@ -65,8 +65,7 @@ public final class VolumeMounts {
         for (MountPlan.Volume volume : volumes(plan)) {
             Path data = Path.of(volume.source());
             if (Files.exists(Volumes.frozenMark(data))) {
-                throw new ContainersException(
-                        ContainersException.Reason.CONFLICT,
+                throw ContainersException.conflict(
                         "volume %s is being moved or replaced: `panal volume ls` on a manager shows where it is"
                                 .formatted(Volumes.nameOf(data)));
             }
@@ -107,10 +106,8 @@ public final class VolumeMounts {
                 try {
                     HostMounts.bindBelow(Path.of(volume.source()), volume.part(), place);
                 } catch (IOException missing) {
-                    throw new ContainersException(
-                            ContainersException.Reason.INVALID,
-                            "cannot access path %s/%s: %s"
-                                    .formatted(volume.source(), volume.part(), missing.getMessage()));
+                    throw ContainersException.invalid("cannot access path %s/%s: %s"
+                            .formatted(volume.source(), volume.part(), missing.getMessage()));
                 }
             }
         }
@@ -162,8 +159,7 @@ public final class VolumeMounts {
         List<MountPlan.Volume> volumes = volumes(container.plan());
         if (!container.state().isRunning()
                 && volumes.stream().anyMatch(volume -> !volume.part().isEmpty())) {
-            throw new ContainersException(
-                    ContainersException.Reason.CONFLICT,
+            throw ContainersException.conflict(
                     "container %s uses a part of a volume, which is mounted only while it runs: start it first"
                             .formatted(container.id()));
         }

@@ -7,6 +7,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.VolumeUse;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
@@ -228,8 +229,7 @@ public final class Volumes {
         try {
             return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), About.class), "it is empty");
         } catch (RuntimeException damaged) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED,
+            throw ContainersException.failed(
                     "%s is damaged (%s): restore it, or delete it to keep the volume without labels and options"
                             .formatted(file, DamagedData.reason(damaged)));
         }
@@ -258,13 +258,11 @@ public final class Volumes {
             return List.of();
         }
         List<Volume> volumes = new ArrayList<>();
-        try (Stream<Path> folders = Files.list(root)) {
-            for (Path folder : folders.sorted().toList()) {
-                try {
-                    find(String.valueOf(folder.getFileName())).ifPresent(volumes::add);
-                } catch (IOException damaged) {
-                    LOG.log(Level.WARNING, () -> "set aside a volume reason=" + damaged.getMessage());
-                }
+        for (Path folder : Directories.list(root).stream().sorted().toList()) {
+            try {
+                find(String.valueOf(folder.getFileName())).ifPresent(volumes::add);
+            } catch (IOException damaged) {
+                LOG.log(Level.WARNING, () -> "set aside a volume reason=" + damaged.getMessage());
             }
         }
         return volumes;

@@ -119,7 +119,7 @@ public record Accounts(String passwd, String group) {
     }
 
     private static ContainersException invalid(String message) {
-        return new ContainersException(ContainersException.Reason.INVALID, message);
+        return ContainersException.invalid(message);
     }
 
     /// The current users and groups of a running container.

@@ -112,8 +112,7 @@ public final class BlobFile implements AutoCloseable {
     public void commit(String digest) throws IOException {
         String actual = digest();
         if (!actual.equals(digest)) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID, "received digest %s, expected %s".formatted(actual, digest));
+            throw ContainersException.invalid("received digest %s, expected %s".formatted(actual, digest));
         }
         keep(actual);
     }

@@ -1,6 +1,7 @@
 package io.panal.containers.store;
 
 import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// The images that the daemon has pulled by itself and may remove again, with the time of their last use.
 ///
@@ -23,12 +23,10 @@ public final class CachedImages {
 
     CachedImages(Path directory) throws IOException {
         this.directory = directory;
-        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-            for (Path file : files.toList()) {
-                lastUses.put(
-                        String.valueOf(file.getFileName()).replace('-', ':'),
-                        Files.getLastModifiedTime(file).toInstant());
-            }
+        for (Path file : Directories.listIfPresent(directory)) {
+            lastUses.put(
+                    String.valueOf(file.getFileName()).replace('-', ':'),
+                    Files.getLastModifiedTime(file).toInstant());
         }
     }
 

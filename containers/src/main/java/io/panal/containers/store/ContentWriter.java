@@ -118,7 +118,7 @@ public final class ContentWriter implements AutoCloseable {
             // containerd reports CONFLICT if the blob already exists, and "unexpected commit" if digest or size
             // are wrong.
             if (refused.text().contains("unexpected commit")) {
-                throw new ContainersException(ContainersException.Reason.INVALID, refused.text());
+                throw ContainersException.invalid(refused.text());
             }
             if (refused.reason() != ContainersException.Reason.CONFLICT) {
                 throw refused;

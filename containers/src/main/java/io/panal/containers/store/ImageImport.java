@@ -160,8 +160,7 @@ public final class ImageImport implements AutoCloseable {
 
     private Manifest manifest(String manifestDigest) throws ContainersException {
         return ImageDocuments.manifest(store.readAll(manifestDigest))
-                .orElseThrow(() -> new ContainersException(
-                        ContainersException.Reason.INVALID, "not the manifest of an image: " + manifestDigest));
+                .orElseThrow(() -> ContainersException.invalid("not the manifest of an image: " + manifestDigest));
     }
 
     private ImageConfiguration configuration(String manifestDigest, Manifest manifest) throws ContainersException {
@@ -169,13 +168,11 @@ public final class ImageImport implements AutoCloseable {
                 manifest.configuration().digest(),
                 store.readAll(manifest.configuration().digest()));
         if (configuration.layers().size() != manifest.layers().size()) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
-                    "manifest %s has %d layers, its configuration %d"
-                            .formatted(
-                                    manifestDigest,
-                                    manifest.layers().size(),
-                                    configuration.layers().size()));
+            throw ContainersException.invalid("manifest %s has %d layers, its configuration %d"
+                    .formatted(
+                            manifestDigest,
+                            manifest.layers().size(),
+                            configuration.layers().size()));
         }
         return configuration;
     }

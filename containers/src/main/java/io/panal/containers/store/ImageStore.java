@@ -138,8 +138,7 @@ public final class ImageStore {
                 return directory;
             });
         } catch (IOException failed) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED, "cannot write a layer to the disk: " + failed.getMessage());
+            throw ContainersException.failed("cannot write a layer to the disk: " + failed.getMessage());
         }
     }
 
@@ -280,8 +279,7 @@ public final class ImageStore {
         }
         var damage = damage(target.getDigest());
         if (damage.isPresent()) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED,
+            throw ContainersException.failed(
                     "image %s is damaged (%s): remove it with \"docker rmi -f %s\", then pull or build it again"
                             .formatted(name, damage.get(), isInternal(name) ? target.getDigest() : name));
         }
@@ -542,7 +540,7 @@ public final class ImageStore {
                     return load(blob.digest());
                 }
             }
-            throw new ContainersException(ContainersException.Reason.MISSING, "missing manifest of index " + digest);
+            throw ContainersException.missing("missing manifest of index " + digest);
         }
         var id = manifest.get().configuration().digest();
         var configuration = ImageDocuments.configuration(id, readChecked(id));
@@ -555,8 +553,7 @@ public final class ImageStore {
     private byte[] readChecked(String digest) throws ContainersException {
         var document = readAll(digest);
         if (digest.startsWith("sha256:") && !digest.equals(ImageDocuments.digest(document))) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED, "blob %s does not match its digest".formatted(digest));
+            throw ContainersException.failed("blob %s does not match its digest".formatted(digest));
         }
         return document;
     }
@@ -579,6 +576,6 @@ public final class ImageStore {
     }
 
     private static ContainersException missing(String name) {
-        return new ContainersException(ContainersException.Reason.MISSING, "No such image: " + name);
+        return ContainersException.missing("No such image: " + name);
     }
 }

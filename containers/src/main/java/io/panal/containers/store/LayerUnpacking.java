@@ -73,8 +73,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
         var applied = Containerd.call(
                 () -> Containerd.leased(containerd.diff(), lease).apply(request.build()));
         if (!applied.getApplied().getDigest().equals(unpacked)) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
+            throw ContainersException.invalid(
                     "layer %s has the unpacked digest %s, but the image's configuration says %s"
                             .formatted(layer.digest(), applied.getApplied().getDigest(), unpacked));
         }

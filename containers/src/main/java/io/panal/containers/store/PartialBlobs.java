@@ -1,5 +1,6 @@
 package io.panal.containers.store;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /// The files of blobs that have not arrived completely. A pull continues its file, which is named after the digest.
 /// Safe for concurrent use.
@@ -40,9 +40,7 @@ final class PartialBlobs {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-            return files.toList();
-        }
+        return Directories.listIfPresent(directory);
     }
 
     /// The file for a blob, until it is released. It may contain the blob's beginning.

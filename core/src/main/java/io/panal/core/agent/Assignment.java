@@ -156,8 +156,6 @@ public record Assignment(
                 && restart.condition().orElse(TaskSpec.RestartPolicy.Condition.ANY)
                         == TaskSpec.RestartPolicy.Condition.ANY
                 && restart.maxAttempts().orElse(0L) == 0
-                && spec.containerSpec().stream()
-                        .flatMap(container -> container.mounts().stream())
-                        .noneMatch(mount -> mount.type().equals("volume") && !mount.readOnly());
+                && spec.mounts().stream().noneMatch(mount -> mount.type().equals("volume") && !mount.readOnly());
     }
 }

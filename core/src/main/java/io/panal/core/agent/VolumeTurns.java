@@ -39,8 +39,7 @@ final class VolumeTurns {
     }
 
     private static Stream<String> sources(Assignment order) {
-        return order.spec().containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
+        return order.spec().mounts().stream()
                 .filter(mount ->
                         mount.type().equals("volume") && !mount.source().isEmpty())
                 .map(ContainerSpec.Mount::source);

@@ -193,11 +193,7 @@ public final class ClusterEvents {
     }
 
     private static String image(Service service) {
-        return service.spec()
-                .taskTemplate()
-                .containerSpec()
-                .map(spec -> spec.image())
-                .orElse("");
+        return service.spec().taskTemplate().image();
     }
 
     private static String updateState(Service service) {

@@ -114,10 +114,7 @@ final class TaskCalls {
         return view.services()
                 .find(task.serviceId())
                 .map(service -> service.spec().labels())
-                .or(() -> view.revisions()
-                        .find(task.origin().revision())
-                        .flatMap(revision -> revision.spec().containerSpec())
-                        .map(ContainerSpec::labels))
+                .or(() -> view.containerOf(task).map(ContainerSpec::labels))
                 .orElse(Map.of());
     }
 

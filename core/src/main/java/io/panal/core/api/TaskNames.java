@@ -3,7 +3,6 @@ package io.panal.core.api;
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
 import java.util.Collection;
 import java.util.Comparator;
@@ -87,8 +86,7 @@ public final class TaskNames {
 
     private static Optional<String> container(Task task) {
         return task.status()
-                .containerStatus()
-                .map(TaskStatus.ContainerStatus::containerId)
+                .containerId()
                 .filter(id ->
                         id.length() == WHOLE_ID && CONTAINER_ID.matcher(id).matches());
     }

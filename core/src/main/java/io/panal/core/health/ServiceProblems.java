@@ -5,7 +5,6 @@ import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -309,11 +308,8 @@ final class ServiceProblems {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
                 .filter(task -> {
-                    Duration allowed = STOP_MARGIN.plus(view.revisionOf(task)
-                            .spec()
-                            .containerSpec()
-                            .map(ContainerSpec::grace)
-                            .orElse(Duration.ZERO));
+                    Duration allowed =
+                            STOP_MARGIN.plus(view.revisionOf(task).spec().grace());
                     // A node that has just returned learns only now what it should stop.
                     return seen.hasLasted(task.meta().updatedAt(), allowed)
                             && (node.isImpaired() || seen.hasLasted(node.meta().updatedAt(), allowed));

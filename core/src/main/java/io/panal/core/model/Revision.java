@@ -56,7 +56,7 @@ public record Revision(
 
     /// The image's name as the spec has it; empty if there is none.
     public String imageName() {
-        return spec.containerSpec().map(ContainerSpec::image).orElse("");
+        return spec.image();
     }
 
     public Revision authorised(String credentials) {

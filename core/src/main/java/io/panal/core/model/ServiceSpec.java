@@ -47,7 +47,7 @@ public record ServiceSpec(
     }
 
     public List<ContainerSpec.Mount> mounts() {
-        return taskTemplate.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
+        return taskTemplate.mounts();
     }
 
     /// 0 for a global service or a job.

@@ -33,6 +33,18 @@ public record TaskSpec(
         return restartPolicy.orElse(DEFAULT_RESTART);
     }
 
+    public String image() {
+        return containerSpec.map(ContainerSpec::image).orElse("");
+    }
+
+    public List<ContainerSpec.Mount> mounts() {
+        return containerSpec.map(ContainerSpec::mounts).orElse(List.of());
+    }
+
+    public Duration grace() {
+        return containerSpec.map(ContainerSpec::grace).orElse(Duration.ZERO);
+    }
+
     /// @param limits the most that the task may use; enforced by its cgroup
     /// @param reservations what the scheduler reserves on a node
     /// @param swapBytes swap in addition to the memory limit; -1 for no limit; if empty, the same amount as the

@@ -125,6 +125,10 @@ public record TaskStatus(
         return containerStatus.map(ContainerStatus::imageDigest).orElse("");
     }
 
+    public Optional<String> containerId() {
+        return containerStatus.map(ContainerStatus::containerId);
+    }
+
     /// As in [ContainerStatus].
     public boolean hasLocalData() {
         return containerStatus.filter(ContainerStatus::hasLocalData).isPresent();

@@ -35,8 +35,7 @@ public record VolumeUse(
 
     /// @param spec the service's present template, or that of one of its tasks
     public static List<VolumeUse> of(Service service, TaskSpec spec, int slot) {
-        List<ContainerSpec.Mount> mounts =
-                spec.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
+        List<ContainerSpec.Mount> mounts = spec.mounts();
         return mounts.isEmpty()
                 ? List.of()
                 : mounts.stream()

@@ -3,6 +3,7 @@ package io.panal.core.store;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.HttpsSettings;
@@ -428,6 +429,12 @@ public final class View {
     /// The revision from which a task was created.
     public Revision revisionOf(Task task) {
         return revisions().require(task.origin().revision());
+    }
+
+    public Optional<ContainerSpec> containerOf(Task task) {
+        return revisions()
+                .find(task.origin().revision())
+                .flatMap(revision -> revision.spec().containerSpec());
     }
 
     /// Applies a batch. This never fails; each change increases the version by one.

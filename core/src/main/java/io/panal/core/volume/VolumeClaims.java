@@ -1,6 +1,5 @@
 package io.panal.core.volume;
 
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
@@ -64,7 +63,7 @@ public final class VolumeClaims {
     public static List<VolumeUse> uses(Task task, View view) {
         TaskSpec spec = view.revisionOf(task).spec();
         Optional<Service> service =
-                mountsOf(spec).isEmpty() ? Optional.empty() : view.services().find(task.serviceId());
+                spec.mounts().isEmpty() ? Optional.empty() : view.services().find(task.serviceId());
         if (service.isEmpty()) {
             return List.of();
         }
@@ -72,13 +71,9 @@ public final class VolumeClaims {
         int slot = task.origin().slot();
         return slot >= 1
                         && slot <= known.size()
-                        && mountsOf(spec).equals(mountsOf(service.get().spec().taskTemplate()))
+                        && spec.mounts().equals(service.get().spec().mounts())
                 ? known.get(slot - 1)
                 : VolumeUse.of(service.get(), spec, slot);
-    }
-
-    private static List<ContainerSpec.Mount> mountsOf(TaskSpec spec) {
-        return spec.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
     }
 
     /// The services whose tasks run where the volume is.

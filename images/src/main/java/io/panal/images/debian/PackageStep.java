@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,10 +117,8 @@ sealed interface PackageStep {
 
     private static void join(Path from, Path to) throws IOException {
         StringBuilder text = new StringBuilder();
-        try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.sorted().toList()) {
-                text.append(Files.readString(file).strip()).append('\n');
-            }
+        for (Path file : Directories.list(from).stream().sorted().toList()) {
+            text.append(Files.readString(file).strip()).append('\n');
         }
         Files.createDirectories(to.resolveSibling("."));
         Files.writeString(to, text);

@@ -1,6 +1,7 @@
 package io.panal.images.outside;
 
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// A file with certificates or a key, at one moment: after any change of the file, it is another value.
 ///
@@ -43,12 +43,7 @@ record CertificateFile(Path path, Map<String, Object> version) {
 
     /// The entries of a directory, by name; none if it is missing.
     static List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
-        }
+        return Directories.listIfPresent(directory).stream().sorted().toList();
     }
 
     /// Comments between the blocks may have any encoding.

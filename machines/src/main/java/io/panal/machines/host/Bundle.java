@@ -2,6 +2,7 @@ package io.panal.machines.host;
 
 import static io.panal.machines.store.StoreJson.object;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineLimits;
@@ -103,10 +104,10 @@ final class Bundle {
 
     /// The settings in `/proc/sys/net` belong to the machine's network namespace, and its daemon changes them.
     private static List<String> readOnly() throws IOException {
-        try (var groups = Files.list(Path.of("/proc/sys"))) {
-            var ofHost = groups.filter(group -> !group.endsWith("net")).map(Path::toString);
-            return Stream.concat(ofHost, HOST_SETTINGS.stream()).toList();
-        }
+        var ofHost = Directories.list(Path.of("/proc/sys")).stream()
+                .filter(group -> !group.endsWith("net"))
+                .map(Path::toString);
+        return Stream.concat(ofHost, HOST_SETTINGS.stream()).toList();
     }
 
     private List<String> command() {

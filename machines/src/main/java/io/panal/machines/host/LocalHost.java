@@ -1,5 +1,6 @@
 package io.panal.machines.host;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
@@ -230,11 +231,6 @@ public final class LocalHost {
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (var entries = Files.list(directory)) {
-            return entries.findAny().isEmpty();
-        }
+        return Files.isDirectory(directory) && Directories.isEmpty(directory);
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.core.host.FirewallPermission;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.KernelNotifications;
@@ -531,8 +532,6 @@ public final class Dataplane implements Closeable {
 
     /// The files of a directory, sorted by name.
     static List<Path> files(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        }
+        return Directories.list(directory).stream().sorted().toList();
     }
 }

@@ -2,16 +2,15 @@ package io.panal.network.local;
 
 import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Stores the networks of this host, each in a JSON file that is named by its id.
 record NetworkFiles(Path directory) {
@@ -21,14 +20,10 @@ record NetworkFiles(Path directory) {
     /// All stored networks, the oldest first. A damaged file is left out and stays, with a line in the log.
     List<LocalNetwork> load() throws IOException {
         List<LocalNetwork> found = new ArrayList<>();
-        if (!Files.isDirectory(directory)) {
-            return found;
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(ENDING)).toList()) {
-                read(file).ifPresent(found::add);
-            }
+        for (Path file : Directories.listIfPresent(directory).stream()
+                .filter(each -> each.toString().endsWith(ENDING))
+                .toList()) {
+            read(file).ifPresent(found::add);
         }
         found.sort(Comparator.comparing(LocalNetwork::createdAt).thenComparing(LocalNetwork::id));
         return found;

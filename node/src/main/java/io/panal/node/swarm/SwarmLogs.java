@@ -11,7 +11,6 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -54,7 +53,7 @@ public final class SwarmLogs implements TaskLogs {
 
     @Override
     public void read(Task task, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException {
-        Optional<String> container = task.status().containerStatus().map(TaskStatus.ContainerStatus::containerId);
+        Optional<String> container = task.status().containerId();
         if (container.isEmpty() || task.nodeId().isEmpty()) {
             return;
         }

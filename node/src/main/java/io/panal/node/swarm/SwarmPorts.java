@@ -2,6 +2,7 @@ package io.panal.node.swarm;
 
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.system.SocketFailure;
 import io.panal.network.dataplane.Dataplane;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Finds out, before a node enters a swarm, whether other programs have the ports that it will need.
 final class SwarmPorts {
@@ -95,11 +95,6 @@ final class SwarmPorts {
     /// from another program's, and the next orders remove them.
     private boolean hasOverlays() throws IOException {
         Path overlays = Dataplane.Place.overlaysIn(host.run());
-        if (!Files.isDirectory(overlays)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(overlays)) {
-            return files.findAny().isPresent();
-        }
+        return Files.isDirectory(overlays) && !Directories.isEmpty(overlays);
     }
 }

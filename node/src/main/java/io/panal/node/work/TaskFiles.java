@@ -77,8 +77,7 @@ record TaskFiles(Path directory) {
         try {
             return text.isEmpty() ? 0 : Integer.parseUnsignedInt(text);
         } catch (NumberFormatException _) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
+            throw ContainersException.invalid(
                     "the owner of a secret or config is a number, not \"%s\"".formatted(text));
         }
     }

@@ -83,7 +83,7 @@ final class TaskHooks {
 
     private void refuseAbandoned(String id) throws ContainersException {
         if (abandoned.contains(id)) {
-            throw new ContainersException(ContainersException.Reason.FAILED, "the task is no longer wanted");
+            throw ContainersException.failed("the task is no longer wanted");
         }
     }
 
@@ -139,10 +139,8 @@ final class TaskHooks {
     }
 
     private static ContainersException failed(String turn, Hook hook, int code, String said) {
-        return new ContainersException(
-                ContainersException.Reason.FAILED,
-                "%s command \"%s\" ended with exit code %d%s"
-                        .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
+        return ContainersException.failed("%s command \"%s\" ended with exit code %d%s"
+                .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
     }
 
     /// Runs each `post_start` hook to its end in the task's container, as long as that runs.

@@ -14,6 +14,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// This node's copies of pinned volumes on its disk. Each change survives a power failure wholly or not at all.
 ///
@@ -70,15 +70,11 @@ public final class VolumeCopies {
     }
 
     static List<String> names(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.map(path -> String.valueOf(path.getFileName()))
-                    .filter(name -> !name.startsWith("."))
-                    .sorted()
-                    .toList();
-        }
+        return Directories.listIfPresent(directory).stream()
+                .map(path -> String.valueOf(path.getFileName()))
+                .filter(name -> !name.startsWith("."))
+                .sorted()
+                .toList();
     }
 
     /// The directory of a volume's files.
@@ -194,9 +190,7 @@ public final class VolumeCopies {
         if (volume.get().isElsewhere()) {
             return Volume.Content.SHARED;
         }
-        try (Stream<Path> files = Files.list(data(volumes, name))) {
-            return files.findAny().isEmpty() ? Volume.Content.EMPTY : Volume.Content.FILLED;
-        }
+        return Directories.isEmpty(data(volumes, name)) ? Volume.Content.EMPTY : Volume.Content.FILLED;
     }
 
     /// The names of this node's volumes, without the anonymous ones.

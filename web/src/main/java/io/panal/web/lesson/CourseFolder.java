@@ -1,5 +1,6 @@
 package io.panal.web.lesson;
 
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystems;
@@ -60,14 +61,12 @@ record CourseFolder(Path root, Path folder) {
         String before = fileName.substring(0, dot) + ".";
         String after = fileName.substring(dot);
         String folderOfName = name.substring(0, name.length() - fileName.length());
-        try (Stream<Path> beside = Files.list(file.resolveSibling("."))) {
-            for (Path each : beside.toList()) {
-                String other = each.getFileName().toString();
-                if (other.startsWith(before) && other.endsWith(after) && other.length() > fileName.length()) {
-                    String language = other.substring(before.length(), other.length() - after.length());
-                    if (LANGUAGE.matcher(language).matches()) {
-                        texts.put(language, text(folderOfName + other));
-                    }
+        for (Path each : Directories.list(file.resolveSibling("."))) {
+            String other = each.getFileName().toString();
+            if (other.startsWith(before) && other.endsWith(after) && other.length() > fileName.length()) {
+                String language = other.substring(before.length(), other.length() - after.length());
+                if (LANGUAGE.matcher(language).matches()) {
+                    texts.put(language, text(folderOfName + other));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.panal.web.lesson;
 
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -11,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -108,13 +108,11 @@ public final class Courses {
     private static List<Path> inOrder(Path here) throws IOException {
         List<Path> ordered = new ArrayList<>();
         Path structure = here.resolve(ORDER);
-        List<Path> below;
-        try (Stream<Path> entries = Files.list(here)) {
-            below = entries.filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
-                    .filter(entry -> !entry.getFileName().toString().startsWith("."))
-                    .sorted()
-                    .toList();
-        }
+        List<Path> below = Directories.list(here).stream()
+                .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                .filter(entry -> !entry.getFileName().toString().startsWith("."))
+                .sorted()
+                .toList();
         if (Files.isRegularFile(structure)) {
             for (String item : items(structure)) {
                 below.stream()

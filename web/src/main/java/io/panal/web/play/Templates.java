@@ -1,6 +1,7 @@
 package io.panal.web.play;
 
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.disk.Directories;
 import io.panal.machines.store.MachineStorage;
 import io.panal.web.http.JsonRecords;
 import java.io.IOException;
@@ -49,12 +50,11 @@ public final class Templates {
             all.add(new Listed(builtIn(name), false));
         }
         if (Files.isDirectory(directory)) {
-            try (var files = Files.list(directory)) {
-                for (Path file : files.filter(each -> each.toString().endsWith(".yaml"))
-                        .sorted()
-                        .toList()) {
-                    custom(file).ifPresent(template -> all.add(new Listed(template, true)));
-                }
+            for (Path file : Directories.list(directory).stream()
+                    .filter(each -> each.toString().endsWith(".yaml"))
+                    .sorted()
+                    .toList()) {
+                custom(file).ifPresent(template -> all.add(new Listed(template, true)));
             }
         }
         return all;

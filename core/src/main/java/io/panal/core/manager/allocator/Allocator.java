@@ -130,9 +130,7 @@ public final class Allocator {
             // could reach networks that it should not reach.
             return task.waitingBecause(Reason.OTHER, "network %s not found".formatted(missing.get()), turn.now());
         }
-        boolean disablesIpv6 = view.revisions()
-                .find(task.origin().revision())
-                .flatMap(revision -> revision.spec().containerSpec())
+        boolean disablesIpv6 = view.containerOf(task)
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
                 .isPresent();
         List<Task.Attachment> given = new ArrayList<>();

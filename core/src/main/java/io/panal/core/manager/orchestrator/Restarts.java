@@ -2,7 +2,6 @@ package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -215,11 +214,7 @@ final class Restarts {
                         && !task.isEnded()
                         && task.isAssigned()
                         && !placement.isLost(task))
-                .map(task -> view.revisionOf(task)
-                        .spec()
-                        .containerSpec()
-                        .map(ContainerSpec::grace)
-                        .orElse(Duration.ZERO))
+                .map(task -> view.revisionOf(task).spec().grace())
                 .max(Comparator.naturalOrder());
     }
 }

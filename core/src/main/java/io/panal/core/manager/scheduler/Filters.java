@@ -28,10 +28,7 @@ public final class Filters {
     /// Whether the node has the volume and log drivers that the spec names. If a node reports no plugins of a
     /// kind, for example because it has not connected yet, this check is skipped.
     public static boolean hasPlugins(TaskSpec spec, Node node) {
-        if (spec.logDriver().isEmpty()
-                && spec.containerSpec()
-                        .filter(container -> !container.mounts().isEmpty())
-                        .isEmpty()) {
+        if (spec.logDriver().isEmpty() && spec.mounts().isEmpty()) {
             return true;
         }
         return required(spec).allMatch(requested -> {
@@ -45,8 +42,7 @@ public final class Filters {
     }
 
     private static Stream<Node.Plugin> required(TaskSpec spec) {
-        Stream<Node.Plugin> volumes = spec.containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
+        Stream<Node.Plugin> volumes = spec.mounts().stream()
                 .flatMap(mount -> mount.volumeOptions().stream())
                 .flatMap(options -> options.driverConfig().stream())
                 .map(driver -> new Node.Plugin("Volume", driver.name()));

@@ -37,8 +37,7 @@ record LocalData(Node node, List<String> paths) {
     }
 
     private static List<String> paths(Task task, View view) {
-        return view.revisionOf(task).spec().containerSpec().stream()
-                .flatMap(container -> container.mounts().stream())
+        return view.revisionOf(task).spec().mounts().stream()
                 .flatMap(mount -> VolumeUse.boundData(mount).stream())
                 .toList();
     }

@@ -82,11 +82,7 @@ public final class Scheduler {
 
     /// Places the tasks whose volumes decide their node, and returns the others.
     private List<Task> withoutPinned(List<Task> tasks, Need need) {
-        if (need.revision()
-                .spec()
-                .containerSpec()
-                .filter(container -> !container.mounts().isEmpty())
-                .isEmpty()) {
+        if (need.revision().spec().mounts().isEmpty()) {
             return tasks;
         }
         View view = turn.view();
@@ -161,8 +157,7 @@ public final class Scheduler {
 
     private boolean isRejectedWithBind(Task task) {
         return task.status().state() == TaskState.REJECTED
-                && turn.view().revisionOf(task).spec().containerSpec().stream()
-                        .flatMap(container -> container.mounts().stream())
+                && turn.view().revisionOf(task).spec().mounts().stream()
                         .anyMatch(mount -> mount.type().equals("bind"));
     }
 

@@ -125,8 +125,7 @@ public final class Transfers {
     /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
     public static Optional<String> leftBehind(VolumeClaims.Group group, Volume volume) {
         return group.services().stream()
-                .flatMap(service -> service.spec().taskTemplate().containerSpec().stream()
-                        .flatMap(container -> container.mounts().stream())
+                .flatMap(service -> service.spec().mounts().stream()
                         .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
                         .map(mount ->
                                 "service %1$s also writes to %2$s on %3$s, which would stay behind: make it a named volume; or copy it yourself, and run `panal volume move --force %4$s NODE`"

@@ -1,7 +1,6 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
@@ -64,7 +63,7 @@ public final class ManagerDigests {
     }
 
     private static String imageOf(ServiceSpec spec) {
-        return spec.taskTemplate().containerSpec().map(ContainerSpec::image).orElse("");
+        return spec.taskTemplate().image();
     }
 
     private String digest(String image, String login) throws IOException {

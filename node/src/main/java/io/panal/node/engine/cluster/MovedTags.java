@@ -2,7 +2,6 @@ package io.panal.node.engine.cluster;
 
 import io.panal.core.api.ApiRequest;
 import io.panal.core.codec.Codec;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
@@ -87,11 +86,7 @@ public final class MovedTags {
         }
         String image = container.path("Image").asString("");
         Reference requested = Reference.parse(image);
-        Reference previous = Reference.parse(service.spec()
-                .taskTemplate()
-                .containerSpec()
-                .map(ContainerSpec::image)
-                .orElse(""));
+        Reference previous = Reference.parse(service.spec().taskTemplate().image());
         if (requested.digest().isPresent() || previous.digest().isEmpty()) {
             return request;
         }

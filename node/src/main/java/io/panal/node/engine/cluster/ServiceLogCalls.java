@@ -67,11 +67,7 @@ public final class ServiceLogCalls {
     private void task(Call call) throws IOException, InterruptedException {
         View view = view();
         Task task = Lookup.task(view, call.name("id"));
-        boolean terminal = view.revisions()
-                .find(task.origin().revision())
-                .flatMap(revision -> revision.spec().containerSpec())
-                .filter(spec -> spec.tty())
-                .isPresent();
+        boolean terminal = view.containerOf(task).filter(spec -> spec.tty()).isPresent();
         stream(call, terminal, now -> now.tasks().find(task.id()).stream().toList());
     }
 

@@ -68,6 +68,14 @@ public final class ExecCalls {
             String detachKeys,
             Optional<Execution> started,
             Optional<Integer> failure) {
+        boolean isRunning() {
+            return started.isPresent() && started.get().code().isEmpty();
+        }
+
+        boolean isEnded() {
+            return started.isPresent() && started.get().code().isPresent();
+        }
+
         Asked startedAs(Execution execution) {
             return new Asked(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
@@ -91,10 +99,7 @@ public final class ExecCalls {
     /// Returns the ids of a container's running processes.
     synchronized List<String> of(String container) {
         return asked.values().stream()
-                .filter(exec -> exec.container().equals(container)
-                        && exec.started()
-                                .filter(execution -> execution.code().isEmpty())
-                                .isPresent())
+                .filter(exec -> exec.container().equals(container) && exec.isRunning())
                 .map(Asked::id)
                 .toList();
     }
@@ -105,10 +110,7 @@ public final class ExecCalls {
         if (asked.size() > KEPT) {
             // Running processes are kept, because clients will ask for their exit code.
             asked.values().stream()
-                    .filter(old -> old.failure().isPresent()
-                            || old.started()
-                                    .filter(execution -> execution.code().isPresent())
-                                    .isPresent())
+                    .filter(old -> old.failure().isPresent() || old.isEnded())
                     .findFirst()
                     .map(Asked::id)
                     .ifPresent(asked::remove);
@@ -188,9 +190,7 @@ public final class ExecCalls {
         Asked exec = require(call.name("id"));
         Container _ = active(exec.container());
         if (exec.isTried()) {
-            boolean runs = exec.started()
-                    .filter(execution -> execution.code().isEmpty())
-                    .isPresent();
+            boolean runs = exec.isRunning();
             throw new HttpRefusal(
                     409, "exec command %s %s".formatted(exec.id(), runs ? "is already running" : "has already run"));
         }
@@ -338,17 +338,12 @@ public final class ExecCalls {
         List<String> arguments = new ArrayList<>(exec.plan().arguments());
         ObjectNode node = JsonBodies.object();
         node.put("ID", exec.id());
-        node.put(
-                "Running",
-                exec.started().filter(execution -> execution.code().isEmpty()).isPresent());
+        node.put("Running", exec.isRunning());
         int code = exec.failure()
                 .orElseGet(() -> exec.started()
                         .map(execution -> execution.code().orElse(0))
                         .orElse(0));
-        boolean over = exec.failure().isPresent()
-                || exec.started()
-                        .filter(execution -> execution.code().isPresent())
-                        .isPresent();
+        boolean over = exec.failure().isPresent() || exec.isEnded();
         if (over) {
             node.put("ExitCode", code);
         } else {

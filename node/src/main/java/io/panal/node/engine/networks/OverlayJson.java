@@ -7,7 +7,6 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
 import io.panal.network.local.SubnetUsage;
 import io.panal.node.engine.formats.JsonBodies;
@@ -136,10 +135,7 @@ final class OverlayJson {
     }
 
     private static void describe(ObjectNode node, Task task, View view, Network network) {
-        String container = task.status()
-                .containerStatus()
-                .map(TaskStatus.ContainerStatus::containerId)
-                .orElse("");
+        String container = task.status().containerId().orElse("");
         node.put("Name", ApiJson.name(view, task));
         node.put(
                 "EndpointID",
