@@ -220,10 +220,11 @@ public final class Daemon {
             Volumes volumes = new Volumes(
                     options.directories().data().resolve("volumes"),
                     DockerPaths.of(options.directories().data(), Listeners.socket(options.sockets())));
+            var containerNetworks = new ContainerNetworks(opened.dataplane(), networks, attachments);
             var containers = ContainerServices.of(
                     opened.containers(),
                     watch,
-                    new ContainerNetworks(opened.dataplane(), networks, attachments),
+                    containerNetworks,
                     volumes,
                     options.directories().data());
             SharedImages shared = new SharedImages(

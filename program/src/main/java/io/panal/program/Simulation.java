@@ -40,12 +40,11 @@ final class Simulation {
 
     private void sumUp(Duration begin) {
         clearLine();
+        String verdict = broken.sum() == 0 ? "no rule was broken" : broken.sum() + " broke a rule";
         session.out()
                 .printf(
                         "%d swarms in %d s: %s%n",
-                        done.sum(),
-                        session.elapsed().minus(begin).toSeconds(),
-                        broken.sum() == 0 ? "no rule was broken" : broken.sum() + " broke a rule");
+                        done.sum(), session.elapsed().minus(begin).toSeconds(), verdict);
         session.out().flush();
     }
 

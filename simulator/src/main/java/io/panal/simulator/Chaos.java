@@ -207,19 +207,17 @@ public final class Chaos {
         List<Guest> there = List.copyOf(swarm.view().guests().all());
         if (yard.isEmpty()) {
             tell("network yard");
-            ask(new Command.CreateNetwork(
-                    new Id<>(world.freshName()),
-                    new Network.NetworkSpec(
-                            "yard",
-                            Map.of(),
-                            "overlay",
-                            Map.of(),
-                            false,
-                            true,
-                            false,
-                            false,
-                            Optional.of(new Network.Ipam(
-                                    "", Map.of(), List.of(Network.Subnet.of("10.77.0.0/29", "", "")))))));
+            var yardSpec = new Network.NetworkSpec(
+                    "yard",
+                    Map.of(),
+                    "overlay",
+                    Map.of(),
+                    false,
+                    true,
+                    false,
+                    false,
+                    Optional.of(new Network.Ipam("", Map.of(), List.of(Network.Subnet.of("10.77.0.0/29", "", "")))));
+            ask(new Command.CreateNetwork(new Id<>(world.freshName()), yardSpec));
         } else if (there.isEmpty() || chance.nextInt(3) > 0) {
             String container = "run-" + chance.nextInt(9);
             tell("host " + container);

@@ -106,12 +106,8 @@ final class Exports {
         for (int i = 0; i < exporters.size(); i++) {
             Exporter exporter = exporters.get(i);
             if (Set.of("local", "tar").contains(exporter.getType())) {
-                files(
-                        progress,
-                        session,
-                        parts(image, exporter),
-                        exporter.getType().equals("local"),
-                        i);
+                boolean isLocal = exporter.getType().equals("local");
+                files(progress, session, parts(image, exporter), isLocal, i);
             } else {
                 told.putAll(image(
                         progress, session, image, new Output(i, exporter, OutputForms.of(exporter.getAttrsMap()))));

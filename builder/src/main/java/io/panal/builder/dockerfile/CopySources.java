@@ -86,12 +86,8 @@ final class CopySources implements AutoCloseable {
         Optional<Repositories.Address> repository = Repositories.address(address);
         if (repository.isPresent()) {
             Path archive = file();
-            Repositories.fetch(
-                    repository.get(),
-                    instruction.isSet("keep-git-dir"),
-                    instruction.flag("checksum"),
-                    entrusted,
-                    archive);
+            boolean keepsGitDirectory = instruction.isSet("keep-git-dir");
+            Repositories.fetch(repository.get(), keepsGitDirectory, instruction.flag("checksum"), entrusted, archive);
             sources.add(new CopiedFiles.Source(open(archive), "", "", false));
             return;
         }

@@ -144,15 +144,8 @@ final class Dockerfile {
         budget.spend(4, text.length());
         String[] parts = text.split("\\s+", 2);
         String word = parts[0].toUpperCase(Locale.ROOT);
-        Instruction bare = new Instruction(
-                place,
-                text,
-                word,
-                Map.of(),
-                parts.length == 2 ? parts[1].strip() : "",
-                Optional.empty(),
-                documents,
-                budget);
+        String operands = parts.length == 2 ? parts[1].strip() : "";
+        Instruction bare = new Instruction(place, text, word, Map.of(), operands, Optional.empty(), documents, budget);
         if (!WORDS.contains(word)) {
             throw bare.refuse("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
         }

@@ -193,13 +193,8 @@ final class StageCommands {
             default -> Build.Sharing.SHARED;
         };
         String namespace = builder.build().options().arguments().getOrDefault("BUILDKIT_CACHE_MOUNT_NS", "");
-        return new Build.Mount.Cache(
-                namespace + "/" + (wish.field("id").isEmpty() ? target : wish.field("id")),
-                target,
-                wish.isSet("readonly"),
-                sharing,
-                wish.access("0755"),
-                fill);
+        String cacheId = namespace + "/" + (wish.field("id").isEmpty() ? target : wish.field("id"));
+        return new Build.Mount.Cache(cacheId, target, wish.isSet("readonly"), sharing, wish.access("0755"), fill);
     }
 
     private List<Build.Mount> secret(RunMounts.Wish wish, String directory, List<String> environment)

@@ -125,15 +125,8 @@ public final class AlertCommands {
             relabel(secret.get(), labels, engine);
         } else {
             labels.put(Label.ALERT_OWNED.key(), "true");
-            engine.post(
-                    Operation.SECRET_CREATE,
-                    Map.of(
-                            "Name",
-                            name,
-                            "Labels",
-                            labels,
-                            "Data",
-                            Base64.getEncoder().encodeToString(address(arguments.operand(1), session))));
+            String encoded = Base64.getEncoder().encodeToString(address(arguments.operand(1), session));
+            engine.post(Operation.SECRET_CREATE, Map.of("Name", name, "Labels", labels, "Data", encoded));
         }
         session.out().println(name);
         session.err().println("Nothing has checked the address yet: run `panal alert test %s`.".formatted(name));

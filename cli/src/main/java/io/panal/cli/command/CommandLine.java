@@ -115,12 +115,8 @@ public final class CommandLine {
     /// Moves options from before a subcommand to after it, where they are parsed.
     private int afterShared(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
-        var usage = CommandUsage.of(
-                group.path(),
-                "[OPTIONS] COMMAND",
-                group.summary(),
-                group.shared(),
-                new CommandUsage.Arity(0, Integer.MAX_VALUE, true));
+        var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
+        var usage = CommandUsage.of(group.path(), "[OPTIONS] COMMAND", group.summary(), group.shared(), arity);
         Arguments given = Arguments.read(usage, words);
         if (given.operands().isEmpty()) {
             return group(group, List.of(), session);

@@ -75,12 +75,8 @@ public final class ShellCompletion {
 
     /// The hidden command that the scripts call with the words so far; the last word may be incomplete.
     public Subcommand responder() {
-        CommandUsage usage = CommandUsage.of(
-                "panal __complete",
-                "[WORD...]",
-                "Complete a line",
-                "",
-                new CommandUsage.Arity(0, Integer.MAX_VALUE, true));
+        var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
+        CommandUsage usage = CommandUsage.of("panal __complete", "[WORD...]", "Complete a line", "", arity);
         return new Subcommand.Leaf(usage, this::respond);
     }
 

@@ -61,13 +61,8 @@ final class VolumeAdopt {
                     .with("node", arguments.operand(1))
                     .with("copy", arguments.operands().size() > 2 ? arguments.operand(2) : "")
                     .with("only", arguments.isOn("only"));
-            new TransferWatch(
-                            session,
-                            name,
-                            Set.of(session.engine().post(path, null).text("ID")),
-                            "restore",
-                            arguments.isOn("quiet"))
-                    .await();
+            Set<String> transfers = Set.of(session.engine().post(path, null).text("ID"));
+            new TransferWatch(session, name, transfers, "restore", arguments.isOn("quiet")).await();
             return 0;
         });
     }

@@ -137,13 +137,8 @@ public final class Rollout {
             show(seen);
         }
         if (isOver && isWell) {
-            display.message(
-                    "",
-                    "Stack %s runs: %s, %s."
-                            .formatted(
-                                    stack,
-                                    counted(seen.services().size(), "service"),
-                                    counted(seen.running(), "task")));
+            String services = counted(seen.services().size(), "service");
+            display.message("", "Stack %s runs: %s, %s.".formatted(stack, services, counted(seen.running(), "task")));
             problems(seen).forEach(session.err()::println);
             return true;
         }

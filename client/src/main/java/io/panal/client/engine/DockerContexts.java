@@ -65,13 +65,8 @@ public record DockerContexts(Path configuration) {
         var bytes = new ByteArrayOutputStream();
         try (var zip = new ZipOutputStream(bytes)) {
             zip.putNextEntry(new ZipEntry("meta.json"));
-            zip.write(Json.compact(Map.of(
-                            "Name",
-                            name,
-                            "Metadata",
-                            Map.of(),
-                            "Endpoints",
-                            Map.of("docker", Map.of("Host", host, "SkipTLSVerify", false))))
+            var endpoints = Map.of("docker", Map.of("Host", host, "SkipTLSVerify", false));
+            zip.write(Json.compact(Map.of("Name", name, "Metadata", Map.of(), "Endpoints", endpoints))
                     .getBytes(UTF_8));
             for (var file : new TreeMap<>(keys).entrySet()) {
                 zip.putNextEntry(new ZipEntry("tls/docker/" + file.getKey()));

@@ -89,12 +89,8 @@ final class StackPorts {
         String name = name(part);
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < published.length(); i++) {
-            ports.add(new PortConfig(
-                    name,
-                    protocol(part),
-                    Math.min(target.first() + i, target.last()),
-                    isOpen ? 0 : published.first() + i,
-                    mode(part)));
+            int targetPort = Math.min(target.first() + i, target.last());
+            ports.add(new PortConfig(name, protocol(part), targetPort, isOpen ? 0 : published.first() + i, mode(part)));
         }
         return ports;
     }

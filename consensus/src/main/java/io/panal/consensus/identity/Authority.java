@@ -228,13 +228,8 @@ public final class Authority {
     private static X509v3CertificateBuilder builder(
             X500Name issuer, X500Name subject, PublicKey key, Instant now, Duration validity) {
         var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
-        return new JcaX509v3CertificateBuilder(
-                issuer,
-                serial,
-                Date.from(now.minus(Credentials.CLOCK_SKEW)),
-                Date.from(now.plus(validity)),
-                subject,
-                key);
+        Date notBefore = Date.from(now.minus(Credentials.CLOCK_SKEW));
+        return new JcaX509v3CertificateBuilder(issuer, serial, notBefore, Date.from(now.plus(validity)), subject, key);
     }
 
     private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)

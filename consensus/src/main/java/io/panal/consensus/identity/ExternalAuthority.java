@@ -52,11 +52,8 @@ public final class ExternalAuthority {
     /// @param request PEM of the node's request for `key`
     public List<X509Certificate> issue(String request, PublicKey key, NodeName name) throws IOException {
         List<String> hosts = List.of(name.role().unit(), name.nodeId());
-        Map<String, Object> subject = Map.of(
-                "CN",
-                name.nodeId(),
-                "names",
-                List.of(Map.of("O", name.clusterId(), "OU", name.role().unit())));
+        var names = List.of(Map.of("O", name.clusterId(), "OU", name.role().unit()));
+        Map<String, Object> subject = Map.of("CN", name.nodeId(), "names", names);
         X509Certificate issued =
                 signed(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
                     checkNames(response, name, hosts);
@@ -138,11 +135,8 @@ public final class ExternalAuthority {
             throws CertificateException {
         List<String> parts =
                 Arrays.asList(response.getSubjectX500Principal().getName().split(",", -1));
-        require(
-                Set.copyOf(parts)
-                        .equals(Set.of(
-                                "CN=" + name.nodeId(), "OU=" + name.role().unit(), "O=" + name.clusterId())),
-                "has another subject than " + name);
+        Set<String> expected = Set.of("CN=" + name.nodeId(), "OU=" + name.role().unit(), "O=" + name.clusterId());
+        require(Set.copyOf(parts).equals(expected), "has another subject than " + name);
         Collection<List<?>> others = response.getSubjectAlternativeNames();
         require(
                 others == null

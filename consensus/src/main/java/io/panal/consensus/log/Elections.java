@@ -51,12 +51,9 @@ final class Elections implements AutoCloseable {
             Consumer<String> broken) {
         this.division = division;
         this.address = address;
+        var candidacy = new Candidacy(new Id<>(nodeId));
         loop = new ActorLoop<>(
-                "elections",
-                new Candidacy(new Id<>(nodeId)),
-                Candidacy.Woken::new,
-                effect -> steps.execute(() -> perform(effect)),
-                broken);
+                "elections", candidacy, Candidacy.Woken::new, effect -> steps.execute(() -> perform(effect)), broken);
     }
 
     void begin() {

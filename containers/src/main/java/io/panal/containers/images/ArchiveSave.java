@@ -91,11 +91,8 @@ public final class ArchiveSave {
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
         save.storedBlobs(image);
-        describe(
-                save.manifests.addObject(),
-                mediaType,
-                image.digest(),
-                store.size(image.digest()).orElseThrow());
+        long sizeBytes = store.size(image.digest()).orElseThrow();
+        describe(save.manifests.addObject(), mediaType, image.digest(), sizeBytes);
         save.index();
         save.tar.finish();
     }

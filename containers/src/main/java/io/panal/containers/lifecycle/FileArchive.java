@@ -52,11 +52,8 @@ public final class FileArchive {
         var tar = new TarWriter(bytes);
         writeLinked(tar, directory, "again");
         tar.finish();
-        unpack(
-                new TarReader(new ByteArrayInputStream(bytes.toByteArray())),
-                directory,
-                true,
-                Optional.of(TarEntry.Owner.ROOT));
+        var archive = new TarReader(new ByteArrayInputStream(bytes.toByteArray()));
+        unpack(archive, directory, true, Optional.of(TarEntry.Owner.ROOT));
         FileTrees.delete(directory);
         isRehearsed = true;
     }

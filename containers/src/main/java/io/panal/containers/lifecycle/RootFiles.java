@@ -241,12 +241,8 @@ final class RootFiles {
                 boolean isDirectory = Files.isDirectory(each.getValue());
                 var target = Path.of(each.getKey().target());
                 boolean _ = PrivateRoot.in(root, all, () -> Files.exists(target) || create(target, isDirectory));
-                all.add(new PrivateRoot.Mount(
-                        "bind",
-                        each.getValue().toString(),
-                        target.toString(),
-                        MountPlan.isReadOnly(each.getKey()),
-                        ""));
+                boolean isReadOnly = MountPlan.isReadOnly(each.getKey());
+                all.add(new PrivateRoot.Mount("bind", each.getValue().toString(), target.toString(), isReadOnly, ""));
             }
             return PrivateRoot.in(root, all, work);
         } finally {

@@ -78,12 +78,8 @@ public record ContainerDefaults(
                 .filter(usual -> asked.ulimits().stream()
                         .noneMatch(ulimit -> ulimit.name().equals(usual.name())))
                 .forEach(all::add);
+        long sharedBytes = hasSharedMemory ? asked.sharedMemoryBytes() : sharedMemoryBytes;
         return new ContainerLimits(
-                asked.nanoCpus(),
-                asked.memoryBytes(),
-                asked.pids(),
-                hasSharedMemory ? asked.sharedMemoryBytes() : sharedMemoryBytes,
-                all,
-                asked.further());
+                asked.nanoCpus(), asked.memoryBytes(), asked.pids(), sharedBytes, all, asked.further());
     }
 }

@@ -108,23 +108,16 @@ public record RuntimeSpecification(
         var access = security().privileged() ? "rw" : "ro";
         mount(mounts, "/proc", "proc", "proc", List.of("nosuid", "noexec", "nodev"));
         mount(mounts, "/dev", "tmpfs", "tmpfs", List.of("nosuid", "strictatime", "mode=755", "size=65536k"));
-        mount(
-                mounts,
-                "/dev/pts",
-                "devpts",
-                "devpts",
-                List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"));
+        List<String> terminalOptions =
+                List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5");
+        mount(mounts, "/dev/pts", "devpts", "devpts", terminalOptions);
         mount(mounts, "/sys", "sysfs", "sysfs", List.of("nosuid", "noexec", "nodev", access));
         var groups = further().writableGroups().orElse(security().privileged()) ? "rw" : "ro";
         mount(mounts, "/sys/fs/cgroup", "cgroup", "cgroup", List.of(groups, "nosuid", "noexec", "nodev"));
         sharedMemory(mounts);
         for (var file : HostFiles.NAMES) {
-            mount(
-                    mounts,
-                    "/etc/" + file,
-                    "bind",
-                    directory.resolve(file).toString(),
-                    List.of("rbind", "rprivate", security().readOnly() ? "ro" : "rw"));
+            List<String> options = List.of("rbind", "rprivate", security().readOnly() ? "ro" : "rw");
+            mount(mounts, "/etc/" + file, "bind", directory.resolve(file).toString(), options);
         }
         MountPlan.outerFirst(plan.mounts()).forEach(mount -> mount(mounts, mount));
         if (plan.host().init()) {

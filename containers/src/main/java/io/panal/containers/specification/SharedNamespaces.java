@@ -47,11 +47,8 @@ public final class SharedNamespaces {
         IsolationPlan isolation = plan.host().isolation();
         if (isolation.isLent()) {
             var size = "size=" + plan.host().limits().sharedMemoryBytes();
-            HostMounts.mount(
-                    "tmpfs",
-                    "shm",
-                    Files.createDirectories(place(directory, MEMORY)),
-                    List.of("nosuid", "nodev", "noexec", "mode=1777", size));
+            List<String> options = List.of("nosuid", "nodev", "noexec", "mode=1777", size);
+            HostMounts.mount("tmpfs", "shm", Files.createDirectories(place(directory, MEMORY)), options);
         }
         for (Map.Entry<String, String> shared : isolation.ofOthers().entrySet()) {
             String kind = shared.getKey();

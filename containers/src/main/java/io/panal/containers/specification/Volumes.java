@@ -236,12 +236,8 @@ public final class Volumes {
     }
 
     private Volume volume(String name, About about) {
-        return new Volume(
-                name,
-                about.createdAt(),
-                about.labels(),
-                about.options(),
-                root.resolve(name).resolve(DATA));
+        Path data = root.resolve(name).resolve(DATA);
+        return new Volume(name, about.createdAt(), about.labels(), about.options(), data);
     }
 
     /// The volume whose directory is `data`.

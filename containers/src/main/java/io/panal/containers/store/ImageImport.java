@@ -50,11 +50,10 @@ public final class ImageImport implements AutoCloseable {
         this.containerd = containerd;
         this.store = store;
         this.unpacking = new LayerUnpacking(containerd, store, lease);
+        String expiry = Instant.now().plus(LEASE_VALIDITY).toString();
         var request = CreateRequest.newBuilder()
                 .setId(lease)
-                .putLabels(
-                        "containerd.io/gc.expire",
-                        Instant.now().plus(LEASE_VALIDITY).toString())
+                .putLabels("containerd.io/gc.expire", expiry)
                 .build();
         var _ = Containerd.call(() -> containerd.leases().create(request));
     }

@@ -317,12 +317,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     private LocalTask stopped(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
         ContainerSpec container = order.spec().containerSpec().orElseThrow();
-        effects.add(new AgentEffect.Stop(
-                id,
-                task.containerId(),
-                container.stopSignal(),
-                container.grace(),
-                order.desired() == TaskState.REMOVE));
+        boolean isRemoved = order.desired() == TaskState.REMOVE;
+        effects.add(new AgentEffect.Stop(id, task.containerId(), container.stopSignal(), container.grace(), isRemoved));
         return task.in(stopping);
     }
 

@@ -36,16 +36,9 @@ public record Assignments(
     }
 
     Assignments withFiles(UnaryOperator<String> change) {
-        return new Assignments(
-                generation,
-                tasks.stream().map(task -> task.withFiles(change)).toList(),
-                volumes,
-                network,
-                managers,
-                heartbeat,
-                role,
-                trust,
-                membership);
+        List<Assignment> changed =
+                tasks.stream().map(task -> task.withFiles(change)).toList();
+        return new Assignments(generation, changed, volumes, network, managers, heartbeat, role, trust, membership);
     }
 
     /// @param roots PEM; empty for no change

@@ -131,16 +131,8 @@ public record OrderChanges(
     OrderChanges withFiles(UnaryOperator<String> change) {
         List<Assignment> put =
                 tasks.put().stream().map(task -> task.withFiles(change)).toList();
-        return new OrderChanges(
-                since,
-                rest,
-                new Difference<>(put, tasks.gone()),
-                volumes,
-                known,
-                overlays,
-                nodes,
-                settings,
-                certificates);
+        var changedTasks = new Difference<>(put, tasks.gone());
+        return new OrderChanges(since, rest, changedTasks, volumes, known, overlays, nodes, settings, certificates);
     }
 
     /// Applies the changes to the previous orders.

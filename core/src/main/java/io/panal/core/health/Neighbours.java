@@ -45,12 +45,8 @@ public final class Neighbours {
                 .distinct()
                 .mapToObj(place -> peer(ring.get(place)))
                 .toList();
-        return new Surroundings(
-                clockAhead,
-                node.hasAddress(source) || source.contains(":") ? "" : source,
-                dataPathPort,
-                peer(node),
-                peers);
+        String otherAddress = node.hasAddress(source) || source.contains(":") ? "" : source;
+        return new Surroundings(clockAhead, otherAddress, dataPathPort, peer(node), peers);
     }
 
     private static Surroundings.Peer peer(Node node) {

@@ -72,10 +72,7 @@ final class PeerProblems {
         List<String> others = links.keySet().stream()
                 .map(id -> view.nodes().require(id).hostname())
                 .toList();
-        return Condition.critical(
-                        Kind.PEERS,
-                        "packets of overlay networks are lost between it and " + Problems.some(others),
-                        first.cure())
-                .withSince(first.since());
+        String cause = "packets of overlay networks are lost between it and " + Problems.some(others);
+        return Condition.critical(Kind.PEERS, cause, first.cure()).withSince(first.since());
     }
 }

@@ -67,12 +67,10 @@ final class ServiceProblems {
         Map<String, List<Task>> slots = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
             if (task.origin().jobIteration() == run && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
-                slots.computeIfAbsent(
-                                task.isGlobal()
-                                        ? task.place()
-                                        : Integer.toString(task.origin().slot()),
-                                _ -> new ArrayList<>())
-                        .add(task);
+                String slot = task.isGlobal()
+                        ? task.place()
+                        : Integer.toString(task.origin().slot());
+                slots.computeIfAbsent(slot, _ -> new ArrayList<>()).add(task);
             }
         }
         return slots.values().stream()
@@ -113,12 +111,8 @@ final class ServiceProblems {
                 .formatted(
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
-        return found(
-                        service,
-                        last.meta().updatedAt(),
-                        cause,
-                        "remove that cause, and run `docker service update --force %s`")
-                .map(problem -> problem.following(culprit(last)));
+        String cure = "remove that cause, and run `docker service update --force %s`";
+        return found(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.following(culprit(last)));
     }
 
     /// A loop is over when a task has run twice as long as the one before it.

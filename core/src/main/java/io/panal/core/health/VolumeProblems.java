@@ -87,14 +87,9 @@ final class VolumeProblems {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
                 : volume.meta().updatedAt();
-        return Optional.of(Condition.critical(
-                        Kind.VOLUMES,
-                        "volume %s %s"
-                                .formatted(
-                                        volume.name(),
-                                        what.formatted(volume.home().hostname())),
-                        cure)
-                .withSince(seen.dated(stamp)));
+        String cause = "volume %s %s"
+                .formatted(volume.name(), what.formatted(volume.home().hostname()));
+        return Optional.of(Condition.critical(Kind.VOLUMES, cause, cure).withSince(seen.dated(stamp)));
     }
 
     private Optional<Condition> transfer() {

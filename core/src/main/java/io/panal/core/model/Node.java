@@ -67,16 +67,8 @@ public record Node(
         NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr, status.reason());
-        return new Node(
-                id,
-                meta,
-                desired,
-                Optional.of(arrival.description()),
-                known,
-                managerAddress,
-                attachments,
-                observed,
-                Optional.empty());
+        Optional<Description> said = Optional.of(arrival.description());
+        return new Node(id, meta, desired, said, known, managerAddress, attachments, observed, Optional.empty());
     }
 
     public Node respecified(NodeSpec next) {
@@ -104,16 +96,8 @@ public record Node(
     }
 
     public Node heard(State state, Reason reason, String message) {
-        return new Node(
-                id,
-                meta,
-                spec,
-                description,
-                new Status(state, message, status.addr(), Optional.of(reason)),
-                managerAddress,
-                attachments,
-                observed,
-                specSince);
+        var next = new Status(state, message, status.addr(), Optional.of(reason));
+        return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
     }
 
     public Node managingAt(String address) {
@@ -128,12 +112,8 @@ public record Node(
         return observed.orElseGet(() -> {
             boolean votes = managerAddress.isPresent();
             Membership.Phase other = isManager() ? Membership.Phase.JOINING : Membership.Phase.WORKER;
-            return new Membership(
-                    votes ? Membership.Phase.VOTER : other,
-                    Optional.empty(),
-                    votes && !isDown(),
-                    Optional.empty(),
-                    Optional.empty());
+            Membership.Phase phase = votes ? Membership.Phase.VOTER : other;
+            return new Membership(phase, Optional.empty(), votes && !isDown(), Optional.empty(), Optional.empty());
         });
     }
 
@@ -201,16 +181,8 @@ public record Node(
 
     @Override
     public Node stamped(Meta stamp) {
-        return new Node(
-                id,
-                stamp,
-                spec,
-                description,
-                status,
-                managerAddress,
-                attachments,
-                observed,
-                specSince.or(() -> Optional.of(stamp.version().index())));
+        Optional<Long> since = specSince.or(() -> Optional.of(stamp.version().index()));
+        return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed, since);
     }
 
     public boolean isManager() {

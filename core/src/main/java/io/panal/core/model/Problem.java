@@ -77,16 +77,8 @@ public record Problem(
 
     public Problem shortened(int characters) {
         String briefCause = Printable.line(cause, characters);
-        return new Problem(
-                id,
-                kind,
-                severity,
-                object,
-                since,
-                briefCause,
-                Printable.line(cure, characters),
-                follows,
-                refersToTasks);
+        String briefCure = Printable.line(cure, characters);
+        return new Problem(id, kind, severity, object, since, briefCause, briefCure, follows, refersToTasks);
     }
 
     public Problem withCause(String other) {
@@ -98,15 +90,7 @@ public record Problem(
     }
 
     public Problem following(Optional<Node> node) {
-        return new Problem(
-                id,
-                kind,
-                severity,
-                object,
-                since,
-                cause,
-                cure,
-                node.map(culprit -> culprit.id().value()).orElse(""),
-                refersToTasks);
+        String nodeId = node.map(culprit -> culprit.id().value()).orElse("");
+        return new Problem(id, kind, severity, object, since, cause, cure, nodeId, refersToTasks);
     }
 }

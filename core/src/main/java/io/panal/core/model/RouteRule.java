@@ -126,11 +126,8 @@ public sealed interface RouteRule {
                 throw new IllegalArgumentException(
                         "the auth service must be a service of this swarm, written as SERVICE:PORT/PATH, such as login:4180/");
             }
-            return new ForwardAuth(
-                    parts.group(1),
-                    Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "80")),
-                    Objects.requireNonNullElse(parts.group(3), "/"),
-                    headers);
+            int port = Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "80"));
+            return new ForwardAuth(parts.group(1), port, Objects.requireNonNullElse(parts.group(3), "/"), headers);
         }
 
         public ForwardAuth withService(String name) {

@@ -78,15 +78,8 @@ public record Task(
     }
 
     public static Task created(Id<Task> id, Origin origin, TaskState desired, Instant now) {
-        return new Task(
-                id,
-                Meta.UNSTAMPED,
-                origin,
-                Optional.empty(),
-                desired,
-                Pace.AT_ONCE,
-                TaskStatus.of(now, TaskState.NEW, "created"),
-                List.of());
+        var status = TaskStatus.of(now, TaskState.NEW, "created");
+        return new Task(id, Meta.UNSTAMPED, origin, Optional.empty(), desired, Pace.AT_ONCE, status, List.of());
     }
 
     /// Binds a task of a global service to its node.
@@ -98,40 +91,19 @@ public record Task(
     }
 
     public Task startingAfter(Instant when) {
-        return new Task(
-                id,
-                meta,
-                origin,
-                nodeId,
-                desiredState,
-                new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes()),
-                status,
-                networksAttachments);
+        var delayed = new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes());
+        return new Task(id, meta, origin, nodeId, desiredState, delayed, status, networksAttachments);
     }
 
     public Task allocated(List<Attachment> attachments, Instant now) {
-        return new Task(
-                id,
-                meta,
-                origin,
-                nodeId,
-                desiredState,
-                pace,
-                TaskStatus.of(now, TaskState.PENDING, "pending task scheduling"),
-                attachments);
+        var pending = TaskStatus.of(now, TaskState.PENDING, "pending task scheduling");
+        return new Task(id, meta, origin, nodeId, desiredState, pace, pending, attachments);
     }
 
     /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
     public Task restartedAt(List<Instant> times, int crashes) {
-        return new Task(
-                id,
-                meta,
-                origin,
-                nodeId,
-                desiredState,
-                new Pace(pace.startAfter(), pace.runningSince(), times, crashes),
-                status,
-                networksAttachments);
+        var next = new Pace(pace.startAfter(), pace.runningSince(), times, crashes);
+        return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
 
     /// Shows why the task has no node or address yet. Its state stays the same.
@@ -146,20 +118,10 @@ public record Task(
             throw new IllegalStateException(
                     "task %s is %s on %s, not to be assigned to %s".formatted(id, status.state(), nodeId, node));
         }
-        return new Task(
-                id,
-                meta,
-                origin,
-                Optional.of(node),
-                desiredState,
-                pace,
-                TaskStatus.of(
-                        now,
-                        TaskState.ASSIGNED,
-                        isBound()
-                                ? "scheduler confirmed task can run on preassigned node"
-                                : "scheduler assigned task to node"),
-                networksAttachments);
+        String message =
+                isBound() ? "scheduler confirmed task can run on preassigned node" : "scheduler assigned task to node";
+        TaskStatus next = TaskStatus.of(now, TaskState.ASSIGNED, message);
+        return new Task(id, meta, origin, Optional.of(node), desiredState, pace, next, networksAttachments);
     }
 
     /// @throws IllegalStateException if the desired state would go back

@@ -343,13 +343,9 @@ public record Volume(
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
     public Volume caughtUp(long epoch) {
-        return withHome(new Home(
-                home.node(),
-                home.hostname(),
-                Math.max(epoch, home.epoch()),
-                home.arrival(),
-                home.former(),
-                home.isRestored()));
+        long latest = Math.max(epoch, home.epoch());
+        return withHome(
+                new Home(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
     }
 
     /// The swarm's state was restored from a backup, and the volume may have changed its node since.

@@ -59,9 +59,10 @@ public final class Snapshot {
                 objects.add(new Entry(object));
             }
         }
+        String release = Release.neededBy(objects).orElse("");
         return new Contents(
                 1,
-                Release.neededBy(objects).orElse(""),
+                release,
                 view.version(),
                 view.leases().latest(),
                 view.removed().ids(),

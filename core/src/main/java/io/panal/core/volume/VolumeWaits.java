@@ -42,11 +42,8 @@ public final class VolumeWaits {
     /// The transfer of a volume that has one.
     public static String underWay(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
-        return "volume %s is %s %s"
-                .formatted(
-                        volume.name(),
-                        transfer.backup().isEmpty() ? "moving to" : "being restored on",
-                        hostname(transfer.target(), view));
+        String activity = transfer.backup().isEmpty() ? "moving to" : "being restored on";
+        return "volume %s is %s %s".formatted(volume.name(), activity, hostname(transfer.target(), view));
     }
 
     /// Why a task cannot run on the owner, which is up.

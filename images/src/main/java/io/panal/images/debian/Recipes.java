@@ -157,12 +157,13 @@ final class Recipes {
         environment.put("LANG", "C.UTF-8");
         environment.put("PG_VERSION", "%s");
         environment.put("PGDATA", "/var/lib/postgresql/data");
+        List<String> volumes = List.of("/var/lib/postgresql/data");
         Run run = new Run(
                 List.of("docker-entrypoint.sh"),
                 List.of("postgres"),
                 environment,
                 List.of("5432/tcp"),
-                List.of("/var/lib/postgresql/data"),
+                volumes,
                 "SIGINT");
         return new Recipe("postgres", "postgresql", others, INSTALLATION, steps, run);
     }
@@ -182,14 +183,8 @@ final class Recipes {
         environment.put("JAVA_VERSION", "jdk-" + version);
         Run run = new Run(
                 List.of(), isWhole ? List.of("jshell") : List.of("bash"), environment, List.of(), List.of(), "");
-        return new Recipe(
-                isWhole ? "eclipse-temurin" : "eclipse-temurin-jre",
-                "base-files",
-                others,
-                INSTALLATION,
-                steps,
-                run,
-                version);
+        String name = isWhole ? "eclipse-temurin" : "eclipse-temurin-jre";
+        return new Recipe(name, "base-files", others, INSTALLATION, steps, run, version);
     }
 
     /// Debian's nginx with its welcome page. Logs, port, signal and the site's file, `conf.d/default.conf`, are the

@@ -101,12 +101,10 @@ final class Blobs {
     private void accepted(RegistryExchange exchange, int status, String name, String id)
             throws IOException, RegistryFailure {
         long length = storage.uploads().length(id);
+        String location = "/v2/" + name + "/blobs/uploads/" + id;
         exchange.respond(
                 status,
-                Map.of(
-                        "Location", "/v2/" + name + "/blobs/uploads/" + id,
-                        "Docker-Upload-UUID", id,
-                        "Range", "0-" + Math.max(0, length - 1)));
+                Map.of("Location", location, "Docker-Upload-UUID", id, "Range", "0-" + Math.max(0, length - 1)));
     }
 
     private static void created(RegistryExchange exchange, String name, Digest digest) throws IOException {

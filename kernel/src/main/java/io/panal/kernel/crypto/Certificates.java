@@ -53,12 +53,8 @@ public final class Certificates {
 
     /// Signed by itself.
     public static TlsContexts.CertifiedKey client(String name, Instant end) throws IOException {
-        return made(
-                name,
-                Optional.empty(),
-                end,
-                List.of(Extension.create(
-                        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth))));
+        var usage = new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
+        return made(name, Optional.empty(), end, List.of(Extension.create(Extension.extendedKeyUsage, false, usage)));
     }
 
     /// @param hosts names and IP addresses

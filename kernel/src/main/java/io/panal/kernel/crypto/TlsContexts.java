@@ -57,11 +57,8 @@ public final class TlsContexts {
         try {
             KeyStore store = emptyStore();
             for (CertifiedKey entry : entries) {
-                store.setKeyEntry(
-                        "own-" + store.size(),
-                        entry.key(),
-                        NO_PASSWORD,
-                        entry.chain().toArray(X509Certificate[]::new));
+                X509Certificate[] chain = entry.chain().toArray(X509Certificate[]::new);
+                store.setKeyEntry("own-" + store.size(), entry.key(), NO_PASSWORD, chain);
             }
             var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, NO_PASSWORD);

@@ -82,11 +82,8 @@ public final class HostMounts {
             // The kernel's overlay needs at least two directories.
             String source =
                     directories.isEmpty() ? "tmpfs" : directories.getFirst().toString();
-            mount(
-                    directories.isEmpty() ? "tmpfs" : "none",
-                    source,
-                    target,
-                    List.of(directories.isEmpty() ? "ro" : "bind", "ro"));
+            String type = directories.isEmpty() ? "tmpfs" : "none";
+            mount(type, source, target, List.of(directories.isEmpty() ? "ro" : "bind", "ro"));
             return;
         }
         List<FileHandle> open = new ArrayList<>();

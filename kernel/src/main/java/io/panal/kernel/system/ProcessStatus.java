@@ -18,11 +18,8 @@ public record ProcessStatus(int pid, int parent, boolean isHeld, boolean hasEnde
     public static Optional<ProcessStatus> of(int pid) {
         return read(pid, "stat").map(text -> {
             String[] fields = text.substring(text.lastIndexOf(") ") + 2).split(" ", 19);
-            return new ProcessStatus(
-                    pid,
-                    Integer.parseInt(fields[1]),
-                    "TtD".contains(fields[0]),
-                    (Long.parseLong(fields[6]) & EXITING) != 0 && Integer.parseInt(fields[17]) <= 1);
+            boolean isExiting = (Long.parseLong(fields[6]) & EXITING) != 0 && Integer.parseInt(fields[17]) <= 1;
+            return new ProcessStatus(pid, Integer.parseInt(fields[1]), "TtD".contains(fields[0]), isExiting);
         });
     }
 

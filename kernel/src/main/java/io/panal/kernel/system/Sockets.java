@@ -198,14 +198,9 @@ public final class Sockets {
         boolean isIpv4 = address.length == 4;
         MemorySegment.copy(address, 0, target, JAVA_BYTE, isIpv4 ? 4 : 8, address.length);
         try {
+            int targetBytes = isIpv4 ? IPV4_SOCKET_ADDRESS_BYTES : IPV6_SOCKET_ADDRESS_BYTES;
             return (long) SEND_TO.invokeExact(
-                            state,
-                            descriptor,
-                            content,
-                            content.byteSize(),
-                            MSG_DONTWAIT,
-                            target,
-                            isIpv4 ? IPV4_SOCKET_ADDRESS_BYTES : IPV6_SOCKET_ADDRESS_BYTES)
+                            state, descriptor, content, content.byteSize(), MSG_DONTWAIT, target, targetBytes)
                     >= 0;
         } catch (Throwable impossible) {
             throw Bindings.impossible(impossible);

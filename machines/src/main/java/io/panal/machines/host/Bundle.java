@@ -150,11 +150,9 @@ final class Bundle {
         var mounts = new ArrayList<>();
         mounts.add(mount("/proc", "proc", "proc", List.of()));
         mounts.add(mount("/dev", "tmpfs", "tmpfs", List.of("nosuid", "mode=755", "size=65536k")));
-        mounts.add(mount(
-                "/dev/pts",
-                "devpts",
-                "devpts",
-                List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5")));
+        List<String> terminalOptions =
+                List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5");
+        mounts.add(mount("/dev/pts", "devpts", "devpts", terminalOptions));
         mounts.add(mount("/dev/shm", "tmpfs", "shm", List.of("nosuid", "nodev", "mode=1777")));
         mounts.add(mount("/dev/mqueue", "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev")));
         mounts.add(mount("/sys", "sysfs", "sysfs", List.of("nosuid", "noexec", "nodev")));
@@ -196,13 +194,9 @@ final class Bundle {
         if (CgroupPaths.hasController("pids")) {
             // A machine cannot see all limits of its host, and keeps processes back only from one that it sees.
             long asked = site.limits().machineProcesses();
-            resources.put(
-                    "pids",
-                    object(
-                            "limit",
-                            asked > 0
-                                    ? asked
-                                    : new CgroupShares().processesOfHost().limit() * 3 / 4));
+            long processLimit =
+                    asked > 0 ? asked : new CgroupShares().processesOfHost().limit() * 3 / 4;
+            resources.put("pids", object("limit", processLimit));
         }
         return resources;
     }

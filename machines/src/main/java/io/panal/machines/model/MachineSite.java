@@ -39,11 +39,8 @@ public record MachineSite(
     /// @param home the installation's directory with the launcher `panal`, which the launcher passes as PANAL_HOME
     public static MachineSite installed(Path storage, Path home) {
         var java = Path.of(System.getProperty("java.home"));
-        return new MachineSite(
-                storage,
-                List.of(home.resolve("panal").toString(), "daemon", "--ip-forward-no-drop"),
-                List.of(home, java),
-                Map.of("JAVA_HOME", java.toString()));
+        List<String> daemon = List.of(home.resolve("panal").toString(), "daemon", "--ip-forward-no-drop");
+        return new MachineSite(storage, daemon, List.of(home, java), Map.of("JAVA_HOME", java.toString()));
     }
 
     /// The same machines with limits, which apply from each machine's next start.

@@ -55,15 +55,8 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         var disk = file("disk.vdi").toString();
         run("convertfromraw", base.toString(), disk, "--format", "VDI");
         run("modifymedium", "disk", disk, "--resize", Long.toString(driver.diskBytes() >> 20));
-        run(
-                "createvm",
-                "--name",
-                name(),
-                "--basefolder",
-                file("virtualbox").toString(),
-                "--ostype",
-                "Debian_64",
-                "--register");
+        String folder = file("virtualbox").toString();
+        run("createvm", "--name", name(), "--basefolder", folder, "--ostype", "Debian_64", "--register");
         var settings = new ArrayList<>(List.of("modifyvm", name()));
         settings.addAll(List.of("--cpus", Long.toString(driver.cores())));
         settings.addAll(List.of("--memory", Long.toString(driver.memoryMegabytes())));

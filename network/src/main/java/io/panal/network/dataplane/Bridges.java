@@ -38,12 +38,9 @@ final class Bridges {
         entries.clear();
         for (BridgeNetwork bridge : desired) {
             var name = new BridgeDevice.Name("network " + bridge.name(), bridge.device(), MARK + bridge.id());
-            entries.put(
-                    bridge.id(),
-                    new Entry(
-                            bridge,
-                            new BridgeDevice(
-                                    host, settings, name, !bridge.traffic().betweenContainers())));
+            var device =
+                    new BridgeDevice(host, settings, name, !bridge.traffic().betweenContainers());
+            entries.put(bridge.id(), new Entry(bridge, device));
         }
         isKnown = true;
     }

@@ -94,13 +94,8 @@ public final class Dataplane implements Closeable {
 
         /// For the namespace of this process.
         public static Place ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
-            return new Place(
-                    runDirectory,
-                    NetworkNamespace.ofProcess(),
-                    resolvConf,
-                    pools,
-                    Path.of(FirewallPermission.FILE),
-                    mayRoute);
+            Path permission = Path.of(FirewallPermission.FILE);
+            return new Place(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
         }
 
         UpstreamServers upstream() {
@@ -157,11 +152,8 @@ public final class Dataplane implements Closeable {
         this.netfilter = netfilter;
         periodicCheck = new PeriodicCheck(tuning.pause(), this::check);
         settings = new KernelSettings(place.host(), place.settings());
-        overlays = new Overlays(
-                place,
-                route,
-                settings,
-                new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged));
+        var encrypted = new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged);
+        overlays = new Overlays(place, route, settings, encrypted);
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();

@@ -391,11 +391,9 @@ final class TaskAttachments {
     }
 
     private Sandbox sandbox(TaskPlan plan) {
+        Path namespace = place.namespaces().resolve(plan.task().taskId());
         return SandboxFiles.sandbox(
-                plan,
-                place.namespaces().resolve(plan.task().taskId()),
-                outboundRoutes(plan),
-                place.upstream().values("search"));
+                plan, namespace, outboundRoutes(plan), place.upstream().values("search"));
     }
 
     /// Removes a task's network. Safe to repeat.
@@ -412,11 +410,8 @@ final class TaskAttachments {
     /// Reverts what an attach has done.
     private void undo(TaskPlan plan) throws IOException {
         try (var _ = Held.lock(lock)) {
-            devices.vethPairs()
-                    .disconnect(
-                            plan,
-                            new NetworkNamespace(
-                                    place.namespaces().resolve(plan.task().taskId())));
+            Path namespace = place.namespaces().resolve(plan.task().taskId());
+            devices.vethPairs().disconnect(plan, new NetworkNamespace(namespace));
             forget(plan);
         }
     }

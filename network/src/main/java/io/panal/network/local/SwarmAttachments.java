@@ -406,12 +406,8 @@ public final class SwarmAttachments {
     private void renew(Key key, TaskNetwork.Attachment attachment, Dataplane plane) {
         String address = Cidr.shown(Cidr.of(attachment.addressCidr()).address());
         try {
-            Lease lease = lease(
-                    key.owner(),
-                    key.networkId(),
-                    new RequestedAddresses(address, "", List.of()),
-                    attachment.aliases(),
-                    attachment.hasIpv6());
+            var requested = new RequestedAddresses(address, "", List.of());
+            Lease lease = lease(key.owner(), key.networkId(), requested, attachment.aliases(), attachment.hasIpv6());
             LOG.log(Level.INFO, () -> "lease renewed owner=%s network=%s".formatted(key.owner(), lease.network()));
         } catch (InvalidNetworkException refused) {
             LOG.log(

@@ -69,19 +69,9 @@ public record OverlayNetwork(
 
     /// The same overlay with additional subnets.
     public OverlayNetwork extendedBy(List<Subnet> more) {
+        List<Subnet> all = Stream.concat(subnets.stream(), more.stream()).toList();
         return new OverlayNetwork(
-                id,
-                name,
-                vni,
-                Stream.concat(subnets.stream(), more.stream()).toList(),
-                mtu,
-                ingress,
-                internal,
-                hostAddress,
-                keys,
-                peers,
-                services,
-                published);
+                id, name, vni, all, mtu, ingress, internal, hostAddress, keys, peers, services, published);
     }
 
     /// The IPv4 subnets besides the one with the host's own address.

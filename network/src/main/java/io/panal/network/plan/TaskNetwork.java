@@ -52,26 +52,17 @@ public record TaskNetwork(
 
     /// The same task with additional networks.
     public TaskNetwork attachedTo(List<Attachment> more) {
-        return new TaskNetwork(
-                taskId,
-                hostname,
-                Stream.concat(attachments.stream(), more.stream()).toList(),
-                hostPorts,
-                gateway,
-                names);
+        List<Attachment> all =
+                Stream.concat(attachments.stream(), more.stream()).toList();
+        return new TaskNetwork(taskId, hostname, all, hostPorts, gateway, names);
     }
 
     /// The same task without some of its networks.
     public TaskNetwork without(Set<String> networkIds) {
-        return new TaskNetwork(
-                taskId,
-                hostname,
-                attachments.stream()
-                        .filter(each -> !networkIds.contains(each.networkId()))
-                        .toList(),
-                hostPorts,
-                gateway,
-                names);
+        List<Attachment> kept = attachments.stream()
+                .filter(each -> !networkIds.contains(each.networkId()))
+                .toList();
+        return new TaskNetwork(taskId, hostname, kept, hostPorts, gateway, names);
     }
 
     /// @param addressCidr the task's address with its subnet's prefix, such as `10.0.1.5/24`

@@ -66,11 +66,8 @@ public final class KernelSettings {
                 Path file = ROOT.resolve(setting.name());
                 String found = Files.exists(file) ? Files.readString(file).strip() : setting.value();
                 if (!found.equals(setting.value())) {
-                    Files.writeString(
-                            saved,
-                            setting.name() + " " + found + "\n",
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.APPEND);
+                    String line = setting.name() + " " + found + "\n";
+                    Files.writeString(saved, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                     Files.writeString(file, setting.value());
                 }
             }

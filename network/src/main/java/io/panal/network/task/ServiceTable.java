@@ -115,11 +115,8 @@ public final class ServiceTable {
             BackendChains.Order after = now.isEmpty()
                     ? new BackendChains.Order(List.of(), Set.of())
                     : BackendChains.next(previous, differences.between(old.orElse(previous), now.get()), seed);
-            updateEmpty(
-                    change,
-                    address,
-                    old.filter(List::isEmpty).isPresent(),
-                    now.filter(List::isEmpty).isPresent());
+            boolean wasEmpty = old.filter(List::isEmpty).isPresent();
+            updateEmpty(change, address, wasEmpty, now.filter(List::isEmpty).isPresent());
             updateBackends(change, address, before, after);
             if (now.isEmpty()) {
                 slots.remove(address);

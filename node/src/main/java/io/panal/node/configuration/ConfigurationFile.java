@@ -96,13 +96,11 @@ final class ConfigurationFile {
             if (key.isEmpty()) {
                 unknown.add(value.getKey() + Suggestions.of(value.getKey(), Keys.names()));
             } else if (!key.get().form().fits(value.getValue())) {
+                String shown = Keys.shown(value.getKey(), value.getValue());
                 throw refused(
                         file,
                         "%s is %s, not %s"
-                                .formatted(
-                                        value.getKey(),
-                                        key.get().form().told(),
-                                        Keys.shown(value.getKey(), value.getValue())));
+                                .formatted(value.getKey(), key.get().form().told(), shown));
             }
         }
         if (!unknown.isEmpty()) {

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;
@@ -93,11 +94,8 @@ public record DaemonLog(Level level, boolean isJson) {
     private static final class Lines extends Formatter {
         @Override
         public String format(LogRecord record) {
-            return "%-24s %-5s %s%n"
-                    .formatted(
-                            record.getInstant().truncatedTo(ChronoUnit.MILLIS),
-                            word(record.getLevel()),
-                            text(record, this));
+            Instant time = record.getInstant().truncatedTo(ChronoUnit.MILLIS);
+            return "%-24s %-5s %s%n".formatted(time, word(record.getLevel()), text(record, this));
         }
     }
 

@@ -260,22 +260,16 @@ public final class Engine implements Handler, AutoCloseable {
     /// What keeps this node from serving users, or from recording requests.
     public List<Condition> conditions() {
         boolean _ = users.follow();
-        return Stream.concat(
-                        users
-                                .problem()
-                                .map(reason -> Condition.warning(
-                                                Condition.Kind.PORTS, reason, "stop the program that has that port")
-                                        .withSubject("users"))
-                                .stream(),
-                        audit
-                                .problem()
-                                .map(reason -> Condition.warning(
-                                                Condition.Kind.DISK,
-                                                reason,
-                                                "free that disk before the daemon restarts; the lines wait in its memory")
-                                        .withSubject("audit"))
-                                .stream())
-                .toList();
+        Optional<Condition> ofPort = users.problem()
+                .map(reason -> Condition.warning(Condition.Kind.PORTS, reason, "stop the program that has that port")
+                        .withSubject("users"));
+        Optional<Condition> ofDisk = audit.problem()
+                .map(reason -> Condition.warning(
+                                Condition.Kind.DISK,
+                                reason,
+                                "free that disk before the daemon restarts; the lines wait in its memory")
+                        .withSubject("audit"));
+        return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
     }
 
     /// Stops restarting containers, and ends builds.

@@ -26,13 +26,8 @@ public final class ConnectEvents {
     }
 
     static EngineEvent event(Joined network, String action, String container, Instant at) {
-        return new EngineEvent(
-                "network",
-                action,
-                network.id(),
-                Map.of("container", container, "name", network.name(), "type", network.type()),
-                "local",
-                at);
+        var details = Map.of("container", container, "name", network.name(), "type", network.type());
+        return new EngineEvent("network", action, network.id(), details, "local", at);
     }
 
     /// Registers a container that already runs since an earlier daemon.

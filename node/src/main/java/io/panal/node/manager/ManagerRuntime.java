@@ -173,13 +173,9 @@ public final class ManagerRuntime implements AutoCloseable {
         this.self = self;
         this.state = state;
         this.log = log;
-        this.loop = new ActorLoop<>(
-                        ACTOR,
-                        new Manager(),
-                        new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new),
-                        this::perform,
-                        broken)
-                .start();
+        ActorLoop.Timekeeping<ManagerEvent> timekeeping =
+                new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new);
+        this.loop = new ActorLoop<>(ACTOR, new Manager(), timekeeping, this::perform, broken).start();
         this.members = new MemberWork(log::member, loop::tell);
         this.admission = new SessionAdmission(self);
         this.sharing = new SharingRuntime(

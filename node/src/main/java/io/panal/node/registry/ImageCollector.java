@@ -183,12 +183,8 @@ public final class ImageCollector implements AutoCloseable {
                 INFO,
                 () -> "unused image removed name=%s digest=%s bytes=%d"
                         .formatted(name, removal.digest(), removal.freedBytes()));
-        events.publishLocal(
-                "image",
-                "delete",
-                id,
-                Map.of("name", name, "reason", "unused", "reclaimed", Long.toString(removal.freedBytes())),
-                Instant.now());
+        var details = Map.of("name", name, "reason", "unused", "reclaimed", Long.toString(removal.freedBytes()));
+        events.publishLocal("image", "delete", id, details, Instant.now());
     }
 
     @Override

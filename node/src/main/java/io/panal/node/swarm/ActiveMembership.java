@@ -186,12 +186,8 @@ final class ActiveMembership implements AutoCloseable {
     /// With a log that cannot be opened, the role starts halted.
     ManagerRole startManager(ManagerRole.Beginning beginning) throws IOException {
         ConsensusSettings settings = settings();
-        var role = new ManagerRole(
-                settings,
-                identity,
-                beginning,
-                links,
-                new ManagerRole.Endings(changed, changed, contact::overtaken, host.broken()));
+        var endings = new ManagerRole.Endings(changed, changed, contact::overtaken, host.broken());
+        var role = new ManagerRole(settings, identity, beginning, links, endings);
         Runnable _ = role.state().watch((before, batch, _) -> {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
             host.events().publishTasks(() -> ClusterEvents.ofTasks(before, batch));

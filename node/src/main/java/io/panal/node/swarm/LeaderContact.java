@@ -52,14 +52,8 @@ final class LeaderContact {
         Session without =
                 seeks.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
         Session session = isOpen ? Session.OPEN : without;
-        return new Heard(
-                orders,
-                trust,
-                managers,
-                generation,
-                otherHost.isPresent() ? Session.REFUSED : session,
-                leader,
-                otherHost);
+        Session shown = otherHost.isPresent() ? Session.REFUSED : session;
+        return new Heard(orders, trust, managers, generation, shown, leader, otherHost);
     }
 
     /// The agent starts, or its session has ended.

@@ -81,15 +81,9 @@ public record MembershipFile(Path path) {
             String advertise = NodeAddresses.hostOf(advertiseAddress).equals(from)
                     ? advertiseAddress.replace(from, next.address())
                     : advertiseAddress;
+            String dataPath = dataPathAddress.equals(from) ? next.address() : dataPathAddress;
             return new Details(
-                    clusterId,
-                    nodeId,
-                    manager,
-                    listenAddress,
-                    advertise,
-                    dataPathAddress.equals(from) ? next.address() : dataPathAddress,
-                    managers,
-                    Optional.of(next));
+                    clusterId, nodeId, manager, listenAddress, advertise, dataPath, managers, Optional.of(next));
         }
 
         Details managersChanged(List<String> others) {

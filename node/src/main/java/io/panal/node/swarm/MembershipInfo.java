@@ -38,13 +38,9 @@ final class MembershipInfo {
     }
 
     static Swarm.Membership of(Details details, String state) {
+        String address = NodeAddresses.hostOf(details.advertiseAddress());
         return new Swarm.Membership(
-                details.nodeId(),
-                NodeAddresses.hostOf(details.advertiseAddress()),
-                state,
-                details.manager(),
-                "",
-                unknown(details.managers()));
+                details.nodeId(), address, state, details.manager(), "", unknown(details.managers()));
     }
 
     private static Swarm.Membership inside(ActiveMembership now, SwarmMembership.Status status) {

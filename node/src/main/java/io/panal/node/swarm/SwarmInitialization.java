@@ -70,11 +70,8 @@ public final class SwarmInitialization {
                         membership.host().options().get())
                 .admitted(Ids.fresh(), Ids.fresh())
                 .roleChanged(true);
-        Founding founding = Founding.of(
-                order.settings(),
-                order.addressing(),
-                new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId()),
-                Authority.create(Instant.now()));
+        var name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
+        Founding founding = Founding.of(order.settings(), order.addressing(), name, Authority.create(Instant.now()));
         new SwarmPorts(membership.host())
                 .requireFree(details, Optional.of(order.addressing().dataPathPort()));
         membership.files().putAside();

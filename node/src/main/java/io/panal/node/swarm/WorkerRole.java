@@ -98,12 +98,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         this.images = host.images();
         this.identity = connection.identity();
         this.streams = streams;
-        this.loop = new ActorLoop<>(
-                "agent",
-                new Agent(),
-                new ActorLoop.Timekeeping<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new),
-                this::perform,
-                host.broken());
+        ActorLoop.Timekeeping<AgentEvent> timekeeping =
+                new ActorLoop.Timekeeping<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new);
+        this.loop = new ActorLoop<>("agent", new Agent(), timekeeping, this::perform, host.broken());
         var here = new TaskDirectories(
                 new Id<>(identity.name().nodeId()), () -> greeting().description(), host.run());
         this.work = host.work().apply(here, loop::tell);

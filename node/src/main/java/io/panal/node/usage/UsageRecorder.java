@@ -71,11 +71,8 @@ public final class UsageRecorder implements AutoCloseable {
             if (container.isOfTask() && container.state().isRunning()) {
                 Map<String, String> labels = container.plan().labels();
                 read(container).ifPresent(reading -> tasks.put(container.id(), reading));
-                owners.put(
-                        container.id(),
-                        new Owner(
-                                labels.getOrDefault("com.docker.swarm.service.id", ""),
-                                labels.getOrDefault("com.docker.stack.namespace", "")));
+                String service = labels.getOrDefault("com.docker.swarm.service.id", "");
+                owners.put(container.id(), new Owner(service, labels.getOrDefault("com.docker.stack.namespace", "")));
             }
         }
         try {

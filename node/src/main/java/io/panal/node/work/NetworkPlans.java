@@ -39,14 +39,10 @@ final class NetworkPlans {
     /// @param known cache that returns the same objects for unchanged services
     static NetworkState state(NetworkOrders orders, KnownServices known) {
         known.begin();
-        return new NetworkState(
-                orders.nodeAddress(),
-                orders.dataPathPort(),
-                orders.overlays().stream()
-                        .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
-                        .toList(),
-                orders.nodes(),
-                targets(orders));
+        List<OverlayNetwork> overlays = orders.overlays().stream()
+                .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
+                .toList();
+        return new NetworkState(orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), targets(orders));
     }
 
     private static Map<String, Set<HostPortKey>> targets(NetworkOrders orders) {

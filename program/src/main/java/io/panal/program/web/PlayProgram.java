@@ -57,11 +57,8 @@ public final class PlayProgram {
                 MachineLimits.parse("", "", arguments.text("disk-size", "8g")),
                 share,
                 count(arguments, "sessions", "2"));
-        return new Playground(
-                Path.of(arguments.text("directory", Playground.DIRECTORY.toString())),
-                Path.of(home),
-                allowance,
-                InstantSource.system());
+        Path directory = Path.of(arguments.text("directory", Playground.DIRECTORY.toString()));
+        return new Playground(directory, Path.of(home), allowance, InstantSource.system());
     }
 
     private static int count(Arguments arguments, String option, String usual) throws CommandFailure {

@@ -69,14 +69,11 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
             @JsonProperty("own") boolean isCustom) {
         static TemplateView of(Templates.Listed listed) {
             SessionTemplate template = listed.template();
+            long managers = template.machines().stream()
+                    .filter(each -> each.role().equals("manager"))
+                    .count();
             return new TemplateView(
-                    template.name(),
-                    template.title(),
-                    template.machines().size(),
-                    template.machines().stream()
-                            .filter(each -> each.role().equals("manager"))
-                            .count(),
-                    listed.isCustom());
+                    template.name(), template.title(), template.machines().size(), managers, listed.isCustom());
         }
     }
 

@@ -12,11 +12,8 @@ final class Tasks {
 
     /// Creates a task of the service's present revision.
     static Task inSlot(Turn turn, Service service, Slot.Key slot, TaskState desired) {
-        Task task = Task.created(
-                turn.newId(),
-                new Task.Origin(service.id(), slot.number(), service.revision(), slot.iteration()),
-                desired,
-                turn.now());
+        var origin = new Task.Origin(service.id(), slot.number(), service.revision(), slot.iteration());
+        Task task = Task.created(turn.newId(), origin, desired, turn.now());
         return slot.node().isEmpty() ? task : task.boundTo(new Id<>(slot.node()));
     }
 }

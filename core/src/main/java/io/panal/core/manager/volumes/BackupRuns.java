@@ -1,6 +1,7 @@
 package io.panal.core.manager.volumes;
 
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Secret;
 import io.panal.core.model.TaskState;
@@ -72,16 +73,11 @@ public final class BackupRuns {
                     .map(command -> new Volume.Check(
                             each.backups().lastGood().orElseThrow().result(),
                             command.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : command));
-            var run = new Volume.Run(
-                    asked.id(),
-                    repository(asked.repository(), each, view)
-                            .or(() -> secret)
-                            .orElseThrow()
-                            .id(),
-                    turn.now(),
-                    volume.name(),
-                    check,
-                    asked.acceptsSize());
+            Id<Secret> repositoryId = repository(asked.repository(), each, view)
+                    .or(() -> secret)
+                    .orElseThrow()
+                    .id();
+            var run = new Volume.Run(asked.id(), repositoryId, turn.now(), volume.name(), check, asked.acceptsSize());
             turn.put(each.withBackups(
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }

@@ -108,7 +108,8 @@ public final class BuiltImages {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
             Reference saved = Reference.parse(name);
             ImageStore store = local.store();
-            String loaded = ArchiveLoad.load(store, in, archive.resolveSibling("unpacked"), Platform.here())
+            Path unpacked = archive.resolveSibling("unpacked");
+            String loaded = ArchiveLoad.load(store, in, unpacked, Platform.here())
                     .getFirst()
                     .image()
                     .names()

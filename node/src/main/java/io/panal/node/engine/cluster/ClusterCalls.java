@@ -204,11 +204,7 @@ public final class ClusterCalls {
     }
 
     private static ApiRequest request(Call call, String body) {
-        return new ApiRequest(
-                call.exchange().method(),
-                call.path(),
-                call.query(),
-                body,
-                call.exchange().header("X-Registry-Auth").orElse(""));
+        String registryAuth = call.exchange().header("X-Registry-Auth").orElse("");
+        return new ApiRequest(call.exchange().method(), call.path(), call.query(), body, registryAuth);
     }
 }

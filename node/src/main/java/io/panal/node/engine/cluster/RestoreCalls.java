@@ -6,6 +6,7 @@ import io.panal.core.api.Lookup;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -84,16 +85,11 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         VolumeSnapshots.Choice choice = repository.choose(source, call.query().text("snapshot"));
         Map<String, String> companions = isAlone ? Map.of() : repository.companions(name, choice.backup());
         String id = Ids.fresh();
+        Optional<Id<Node>> reader = repository.reader().map(Node::id);
         submit(
                 name,
                 new VolumeRequest.Restore(
-                        id,
-                        repository.reader().map(Node::id),
-                        repository.asked(),
-                        source,
-                        choice.backup().id(),
-                        companions,
-                        isAlone));
+                        id, reader, repository.asked(), source, choice.backup().id(), companions, isAlone));
         ObjectNode response = JsonBodies.object().put("ID", id);
         response.set("Snapshot", BackupCalls.shown(choice.backup()));
         choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.shown(newer)));

@@ -225,11 +225,8 @@ public final class ContainerCalls {
             throw new ContainersException(taken.reason(), "Error when allocating new name: " + taken.text());
         }
         starts.refresh(container.id());
-        watch.publishLater(
-                lookup.require(container.id()),
-                "rename",
-                Map.of("oldName", "/" + container.plan().name()),
-                Instant.now());
+        var details = Map.of("oldName", "/" + container.plan().name());
+        watch.publishLater(lookup.require(container.id()), "rename", details, Instant.now());
         JsonBodies.empty(call, 204);
     }
 

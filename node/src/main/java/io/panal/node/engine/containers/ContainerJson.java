@@ -388,13 +388,9 @@ public final class ContainerJson {
         ObjectNode node = JsonBodies.object();
         node.put("Hostname", plan.host().names().hostname());
         node.put("Domainname", plan.host().names().domain());
-        node.put(
-                "User",
-                plan.process()
-                        .user()
-                        .orElse(image.map(
-                                        configuration -> configuration.process().user())
-                                .orElse("")));
+        String imageUser =
+                image.map(configuration -> configuration.process().user()).orElse("");
+        node.put("User", plan.process().user().orElse(imageUser));
         ContainerConfig.Streams streams = details.config().streams();
         node.put("AttachStdin", streams.attachStdin());
         node.put("AttachStdout", streams.attachStdout());
@@ -421,13 +417,9 @@ public final class ContainerJson {
         node.put("Image", ContainerDetails.image(container));
         ObjectNode volumes = volumes(details, image);
         node.set("Volumes", volumes.isEmpty() ? JsonNodeFactory.instance.nullNode() : volumes);
-        node.put(
-                "WorkingDir",
-                plan.process()
-                        .directory()
-                        .orElse(image.map(
-                                        configuration -> configuration.process().directory())
-                                .orElse("")));
+        String imageDirectory =
+                image.map(configuration -> configuration.process().directory()).orElse("");
+        node.put("WorkingDir", plan.process().directory().orElse(imageDirectory));
         node.set(
                 "Entrypoint",
                 Codec.JSON.tree(plan.process()

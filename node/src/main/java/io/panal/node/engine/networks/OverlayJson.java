@@ -137,11 +137,10 @@ final class OverlayJson {
     private static void describe(ObjectNode node, Task task, View view, Network network) {
         String container = task.status().containerId().orElse("");
         node.put("Name", ApiJson.name(view, task));
-        node.put(
-                "EndpointID",
-                container.isEmpty()
-                        ? ""
-                        : ContainerNetworks.endpointId(container, network.spec().name()));
+        String endpointId = container.isEmpty()
+                ? ""
+                : ContainerNetworks.endpointId(container, network.spec().name());
+        node.put("EndpointID", endpointId);
         node.put(
                 "EndpointIP",
                 task.networksAttachments().stream()
@@ -150,13 +149,11 @@ final class OverlayJson {
                         .map(OverlayJson::bare)
                         .findFirst()
                         .orElse(""));
-        node.putObject("Info")
-                .put(
-                        "Host IP",
-                        task.nodeId()
-                                .flatMap(view.nodes()::find)
-                                .map(host -> host.status().addr())
-                                .orElse(""));
+        String hostAddress = task.nodeId()
+                .flatMap(view.nodes()::find)
+                .map(host -> host.status().addr())
+                .orElse("");
+        node.putObject("Info").put("Host IP", hostAddress);
     }
 
     private static String bare(String cidr) {
