@@ -6,6 +6,7 @@ import io.panal.consensus.actor.ActorLoop;
 import io.panal.core.member.Candidacy;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -50,12 +51,9 @@ final class Elections implements AutoCloseable {
             Consumer<String> broken) {
         this.division = division;
         this.address = address;
+        var candidacy = new Candidacy(new Id<>(nodeId));
         loop = new ActorLoop<>(
-                "elections",
-                new Candidacy(new Id<>(nodeId)),
-                Candidacy.Woken::new,
-                effect -> steps.execute(() -> perform(effect)),
-                broken);
+                "elections", candidacy, Candidacy.Woken::new, effect -> steps.execute(() -> perform(effect)), broken);
     }
 
     void begin() {
@@ -89,11 +87,7 @@ final class Elections implements AutoCloseable {
     void preVoteAsked(String nodeId) {
         CountDownLatch decided = preVotes.get();
         loop.tell(new Candidacy.PreVoteAsked(new Id<>(nodeId)));
-        try {
-            boolean _ = decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     void greeted(String nodeId) {

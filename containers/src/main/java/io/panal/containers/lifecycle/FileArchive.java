@@ -52,11 +52,8 @@ public final class FileArchive {
         var tar = new TarWriter(bytes);
         writeLinked(tar, directory, "again");
         tar.finish();
-        unpack(
-                new TarReader(new ByteArrayInputStream(bytes.toByteArray())),
-                directory,
-                true,
-                Optional.of(TarEntry.Owner.ROOT));
+        var archive = new TarReader(new ByteArrayInputStream(bytes.toByteArray()));
+        unpack(archive, directory, true, Optional.of(TarEntry.Owner.ROOT));
         FileTrees.delete(directory);
         isRehearsed = true;
     }
@@ -174,8 +171,7 @@ public final class FileArchive {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             boolean isDirectory = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS);
             if (comesDirectory != isDirectory && !replaces) {
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
+                throw ContainersException.invalid(
                         comesDirectory
                                 ? "cannot overwrite non-directory \"%s\" with directory \"%s\""
                                         .formatted(target, directory)
@@ -201,8 +197,7 @@ public final class FileArchive {
                 }
             }
             case CHARACTER_DEVICE, BLOCK_DEVICE, PIPE ->
-                throw new ContainersException(
-                        ContainersException.Reason.INVALID,
+                throw ContainersException.invalid(
                         "devices and pipes cannot be copied into a container: " + FileNames.shown(entry.name()));
         }
         setOwner(entry, target);

@@ -98,8 +98,7 @@ final class RootFiles {
     private static void awaitWordOf(CountDownLatch end, String id) throws ContainersException {
         try {
             if (!end.await(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new ContainersException(
-                        ContainersException.Reason.FAILED, "containerd has not reported the end of %s".formatted(id));
+                throw ContainersException.failed("containerd has not reported the end of %s".formatted(id));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -242,12 +241,8 @@ final class RootFiles {
                 boolean isDirectory = Files.isDirectory(each.getValue());
                 var target = Path.of(each.getKey().target());
                 boolean _ = PrivateRoot.in(root, all, () -> Files.exists(target) || create(target, isDirectory));
-                all.add(new PrivateRoot.Mount(
-                        "bind",
-                        each.getValue().toString(),
-                        target.toString(),
-                        MountPlan.isReadOnly(each.getKey()),
-                        ""));
+                boolean isReadOnly = MountPlan.isReadOnly(each.getKey());
+                all.add(new PrivateRoot.Mount("bind", each.getValue().toString(), target.toString(), isReadOnly, ""));
             }
             return PrivateRoot.in(root, all, work);
         } finally {

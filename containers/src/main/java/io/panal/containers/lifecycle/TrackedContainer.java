@@ -6,9 +6,10 @@ import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,21 +125,15 @@ final class TrackedContainer {
 
     /// Runs work between two steps of the container's life.
     <T> T betweenSteps(NetworkNamespace.Work<T> work) throws IOException {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return work.run();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Starts another process in the container, which [#freezing] waits for.
     Execution entering(NetworkNamespace.Work<Execution> start) throws IOException {
-        entries.readLock().lock();
-        try {
+        try (var _ = Held.lock(entries.readLock())) {
             return start.run();
-        } finally {
-            entries.readLock().unlock();
         }
     }
 
@@ -151,8 +146,7 @@ final class TrackedContainer {
                         "cannot pause container %s while a process starts in it: try again".formatted(id()));
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the pause was cancelled");
+            throw Interrupts.failure("the pause was cancelled");
         }
         try {
             tasks.pause(id());

@@ -47,19 +47,15 @@ public final class SharedNamespaces {
         IsolationPlan isolation = plan.host().isolation();
         if (isolation.isLent()) {
             var size = "size=" + plan.host().limits().sharedMemoryBytes();
-            HostMounts.mount(
-                    "tmpfs",
-                    "shm",
-                    Files.createDirectories(place(directory, MEMORY)),
-                    List.of("nosuid", "nodev", "noexec", "mode=1777", size));
+            List<String> options = List.of("nosuid", "nodev", "noexec", "mode=1777", size);
+            HostMounts.mount("tmpfs", "shm", Files.createDirectories(place(directory, MEMORY)), options);
         }
         for (Map.Entry<String, String> shared : isolation.ofOthers().entrySet()) {
             String kind = shared.getKey();
             int pid = processes
                     .of(shared.getValue())
-                    .orElseThrow(() -> new ContainersException(
-                            ContainersException.Reason.FAILED,
-                            "failed to join %s namespace: container %s is not running"
+                    .orElseThrow(
+                            () -> ContainersException.failed("failed to join %s namespace: container %s is not running"
                                     .formatted(kind.toUpperCase(Locale.ROOT), shared.getValue())));
             Path place = place(directory, kind);
             if (!Files.exists(place)) {

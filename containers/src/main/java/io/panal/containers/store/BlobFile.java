@@ -2,9 +2,9 @@ package io.panal.containers.store;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.Hashes;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -91,8 +91,7 @@ public final class BlobFile implements AutoCloseable {
                 flushing.get().join();
             }
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a blob was written");
+            throw Interrupts.failure("interrupted while a blob was written");
         }
         if (flushFailure.isPresent()) {
             throw flushFailure.get();
@@ -113,8 +112,7 @@ public final class BlobFile implements AutoCloseable {
     public void commit(String digest) throws IOException {
         String actual = digest();
         if (!actual.equals(digest)) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID, "received digest %s, expected %s".formatted(actual, digest));
+            throw ContainersException.invalid("received digest %s, expected %s".formatted(actual, digest));
         }
         keep(actual);
     }

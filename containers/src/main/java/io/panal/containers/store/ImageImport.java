@@ -50,11 +50,10 @@ public final class ImageImport implements AutoCloseable {
         this.containerd = containerd;
         this.store = store;
         this.unpacking = new LayerUnpacking(containerd, store, lease);
+        String expiry = Instant.now().plus(LEASE_VALIDITY).toString();
         var request = CreateRequest.newBuilder()
                 .setId(lease)
-                .putLabels(
-                        "containerd.io/gc.expire",
-                        Instant.now().plus(LEASE_VALIDITY).toString())
+                .putLabels("containerd.io/gc.expire", expiry)
                 .build();
         var _ = Containerd.call(() -> containerd.leases().create(request));
     }
@@ -160,8 +159,7 @@ public final class ImageImport implements AutoCloseable {
 
     private Manifest manifest(String manifestDigest) throws ContainersException {
         return ImageDocuments.manifest(store.readAll(manifestDigest))
-                .orElseThrow(() -> new ContainersException(
-                        ContainersException.Reason.INVALID, "not the manifest of an image: " + manifestDigest));
+                .orElseThrow(() -> ContainersException.invalid("not the manifest of an image: " + manifestDigest));
     }
 
     private ImageConfiguration configuration(String manifestDigest, Manifest manifest) throws ContainersException {
@@ -169,13 +167,11 @@ public final class ImageImport implements AutoCloseable {
                 manifest.configuration().digest(),
                 store.readAll(manifest.configuration().digest()));
         if (configuration.layers().size() != manifest.layers().size()) {
-            throw new ContainersException(
-                    ContainersException.Reason.INVALID,
-                    "manifest %s has %d layers, its configuration %d"
-                            .formatted(
-                                    manifestDigest,
-                                    manifest.layers().size(),
-                                    configuration.layers().size()));
+            throw ContainersException.invalid("manifest %s has %d layers, its configuration %d"
+                    .formatted(
+                            manifestDigest,
+                            manifest.layers().size(),
+                            configuration.layers().size()));
         }
         return configuration;
     }

@@ -15,6 +15,7 @@ import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.FileInputStream;
@@ -115,21 +116,15 @@ public final class ImageStore {
     /// Begins to add an image.
     public ImageImport begin() throws ContainersException {
         var making = new ImageImport(containerd, this);
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             imports.add(making);
-        } finally {
-            eviction.unlock();
         }
         return making;
     }
 
     void ended(ImageImport making) {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             imports.remove(making);
-        } finally {
-            eviction.unlock();
         }
     }
 
@@ -143,8 +138,7 @@ public final class ImageStore {
                 return directory;
             });
         } catch (IOException failed) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED, "cannot write a layer to the disk: " + failed.getMessage());
+            throw ContainersException.failed("cannot write a layer to the disk: " + failed.getMessage());
         }
     }
 
@@ -157,8 +151,7 @@ public final class ImageStore {
     ///
     /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
     public boolean evict(String digest, Instant lastUse) throws ContainersException {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             if (!imports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
                 return false;
             }
@@ -166,22 +159,17 @@ public final class ImageStore {
                 remove(name);
             }
             return true;
-        } finally {
-            eviction.unlock();
         }
     }
 
     /// Looks a name up for somebody who is about to use its image, which then stays for a while.
     private @Nullable Descriptor used(String name) {
-        eviction.lock();
-        try {
+        try (var _ = Held.lock(eviction)) {
             var target = names.get(name);
             if (target != null) {
                 cached.use(target.getDigest());
             }
             return target;
-        } finally {
-            eviction.unlock();
         }
     }
 
@@ -291,8 +279,7 @@ public final class ImageStore {
         }
         var damage = damage(target.getDigest());
         if (damage.isPresent()) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED,
+            throw ContainersException.failed(
                     "image %s is damaged (%s): remove it with \"docker rmi -f %s\", then pull or build it again"
                             .formatted(name, damage.get(), isInternal(name) ? target.getDigest() : name));
         }
@@ -553,7 +540,7 @@ public final class ImageStore {
                     return load(blob.digest());
                 }
             }
-            throw new ContainersException(ContainersException.Reason.MISSING, "missing manifest of index " + digest);
+            throw ContainersException.missing("missing manifest of index " + digest);
         }
         var id = manifest.get().configuration().digest();
         var configuration = ImageDocuments.configuration(id, readChecked(id));
@@ -566,8 +553,7 @@ public final class ImageStore {
     private byte[] readChecked(String digest) throws ContainersException {
         var document = readAll(digest);
         if (digest.startsWith("sha256:") && !digest.equals(ImageDocuments.digest(document))) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED, "blob %s does not match its digest".formatted(digest));
+            throw ContainersException.failed("blob %s does not match its digest".formatted(digest));
         }
         return document;
     }
@@ -590,6 +576,6 @@ public final class ImageStore {
     }
 
     private static ContainersException missing(String name) {
-        return new ContainersException(ContainersException.Reason.MISSING, "No such image: " + name);
+        return ContainersException.missing("No such image: " + name);
     }
 }

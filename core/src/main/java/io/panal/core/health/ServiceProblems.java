@@ -5,7 +5,6 @@ import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -68,12 +67,10 @@ final class ServiceProblems {
         Map<String, List<Task>> slots = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
             if (task.origin().jobIteration() == run && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
-                slots.computeIfAbsent(
-                                task.isGlobal()
-                                        ? task.place()
-                                        : Integer.toString(task.origin().slot()),
-                                _ -> new ArrayList<>())
-                        .add(task);
+                String slot = task.isGlobal()
+                        ? task.place()
+                        : Integer.toString(task.origin().slot());
+                slots.computeIfAbsent(slot, _ -> new ArrayList<>()).add(task);
             }
         }
         return slots.values().stream()
@@ -114,12 +111,8 @@ final class ServiceProblems {
                 .formatted(
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
-        return found(
-                        service,
-                        last.meta().updatedAt(),
-                        cause,
-                        "remove that cause, and run `docker service update --force %s`")
-                .map(problem -> problem.following(culprit(last)));
+        String cure = "remove that cause, and run `docker service update --force %s`";
+        return found(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.following(culprit(last)));
     }
 
     /// A loop is over when a task has run twice as long as the one before it.
@@ -309,11 +302,8 @@ final class ServiceProblems {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
                 .filter(task -> {
-                    Duration allowed = STOP_MARGIN.plus(view.revisionOf(task)
-                            .spec()
-                            .containerSpec()
-                            .map(ContainerSpec::grace)
-                            .orElse(Duration.ZERO));
+                    Duration allowed =
+                            STOP_MARGIN.plus(view.revisionOf(task).spec().grace());
                     // A node that has just returned learns only now what it should stop.
                     return seen.hasLasted(task.meta().updatedAt(), allowed)
                             && (node.isImpaired() || seen.hasLasted(node.meta().updatedAt(), allowed));

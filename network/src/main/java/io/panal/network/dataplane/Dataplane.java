@@ -1,7 +1,9 @@
 package io.panal.network.dataplane;
 
 import io.panal.core.host.FirewallPermission;
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.names.EarlierNames;
@@ -92,13 +94,8 @@ public final class Dataplane implements Closeable {
 
         /// For the namespace of this process.
         public static Place ofHost(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
-            return new Place(
-                    runDirectory,
-                    NetworkNamespace.ofProcess(),
-                    resolvConf,
-                    pools,
-                    Path.of(FirewallPermission.FILE),
-                    mayRoute);
+            Path permission = Path.of(FirewallPermission.FILE);
+            return new Place(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
         }
 
         UpstreamServers upstream() {
@@ -155,11 +152,8 @@ public final class Dataplane implements Closeable {
         this.netfilter = netfilter;
         periodicCheck = new PeriodicCheck(tuning.pause(), this::check);
         settings = new KernelSettings(place.host(), place.settings());
-        overlays = new Overlays(
-                place,
-                route,
-                settings,
-                new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged));
+        var encrypted = new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged);
+        overlays = new Overlays(place, route, settings, encrypted);
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();
@@ -408,8 +402,7 @@ public final class Dataplane implements Closeable {
             }
             return true;
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         }
     }
 
@@ -531,8 +524,6 @@ public final class Dataplane implements Closeable {
 
     /// The files of a directory, sorted by name.
     static List<Path> files(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        }
+        return Directories.list(directory).stream().sorted().toList();
     }
 }

@@ -6,11 +6,12 @@ import io.panal.core.agent.Upward;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -157,32 +158,23 @@ public final class SwarmAttachments {
     }
 
     private void change(Runnable change) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             change.run();
             changed.signalAll();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The overlays on this node.
     public List<NetworkOrders.Overlay> networks() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return orders.overlays();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The networks of the swarm, as users see them.
     public List<Network> known() {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return orders.known();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -211,8 +203,7 @@ public final class SwarmAttachments {
             attaching.add(owner);
             lease = leaseFromLeader(owner, network, requested, names, hasIpv6, deadline);
         } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+            throw Interrupts.failure("context canceled");
         } finally {
             lock.unlock();
         }
@@ -369,13 +360,10 @@ public final class SwarmAttachments {
             return;
         }
         List<Guest> settled = new ArrayList<>();
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             orders.guests().stream()
                     .filter(guest -> !attaching.contains(guest.container()))
                     .forEach(settled::add);
-        } finally {
-            lock.unlock();
         }
         Map<Key, TaskNetwork.Attachment> attachments = attachments(dataplane.get());
         change(() -> returnLeases(settled.stream()
@@ -404,15 +392,12 @@ public final class SwarmAttachments {
     }
 
     private boolean isWithoutLease(Key key) {
-        lock.lock();
-        try {
+        try (var _ = Held.lock(lock)) {
             return hasOrders
                     && !attaching.contains(key.owner())
                     && orders.guests().stream()
                             .noneMatch(guest -> guest.container().equals(key.owner())
                                     && guest.network().value().equals(key.networkId()));
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -421,12 +406,8 @@ public final class SwarmAttachments {
     private void renew(Key key, TaskNetwork.Attachment attachment, Dataplane plane) {
         String address = Cidr.shown(Cidr.of(attachment.addressCidr()).address());
         try {
-            Lease lease = lease(
-                    key.owner(),
-                    key.networkId(),
-                    new RequestedAddresses(address, "", List.of()),
-                    attachment.aliases(),
-                    attachment.hasIpv6());
+            var requested = new RequestedAddresses(address, "", List.of());
+            Lease lease = lease(key.owner(), key.networkId(), requested, attachment.aliases(), attachment.hasIpv6());
             LOG.log(Level.INFO, () -> "lease renewed owner=%s network=%s".formatted(key.owner(), lease.network()));
         } catch (InvalidNetworkException refused) {
             LOG.log(

@@ -11,6 +11,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.sharing.ImageBudget;
 import io.panal.core.sharing.NeededImages;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.ImageUsers;
@@ -182,21 +183,13 @@ public final class ImageCollector implements AutoCloseable {
                 INFO,
                 () -> "unused image removed name=%s digest=%s bytes=%d"
                         .formatted(name, removal.digest(), removal.freedBytes()));
-        events.publishLocal(
-                "image",
-                "delete",
-                id,
-                Map.of("name", name, "reason", "unused", "reclaimed", Long.toString(removal.freedBytes())),
-                Instant.now());
+        var details = Map.of("name", name, "reason", "unused", "reclaimed", Long.toString(removal.freedBytes()));
+        events.publishLocal("image", "delete", id, details, Instant.now());
     }
 
     @Override
     public void close() {
         worker.interrupt();
-        try {
-            worker.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(worker::join);
     }
 }

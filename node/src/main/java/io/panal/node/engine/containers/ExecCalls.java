@@ -16,13 +16,13 @@ import io.panal.http.Call;
 import io.panal.http.Duplex;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -68,6 +68,14 @@ public final class ExecCalls {
             String detachKeys,
             Optional<Execution> started,
             Optional<Integer> failure) {
+        boolean isRunning() {
+            return started.isPresent() && started.get().code().isEmpty();
+        }
+
+        boolean isEnded() {
+            return started.isPresent() && started.get().code().isPresent();
+        }
+
         Asked startedAs(Execution execution) {
             return new Asked(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
@@ -91,10 +99,7 @@ public final class ExecCalls {
     /// Returns the ids of a container's running processes.
     synchronized List<String> of(String container) {
         return asked.values().stream()
-                .filter(exec -> exec.container().equals(container)
-                        && exec.started()
-                                .filter(execution -> execution.code().isEmpty())
-                                .isPresent())
+                .filter(exec -> exec.container().equals(container) && exec.isRunning())
                 .map(Asked::id)
                 .toList();
     }
@@ -105,10 +110,7 @@ public final class ExecCalls {
         if (asked.size() > KEPT) {
             // Running processes are kept, because clients will ask for their exit code.
             asked.values().stream()
-                    .filter(old -> old.failure().isPresent()
-                            || old.started()
-                                    .filter(execution -> execution.code().isPresent())
-                                    .isPresent())
+                    .filter(old -> old.failure().isPresent() || old.isEnded())
                     .findFirst()
                     .map(Asked::id)
                     .ifPresent(asked::remove);
@@ -188,9 +190,7 @@ public final class ExecCalls {
         Asked exec = require(call.name("id"));
         Container _ = active(exec.container());
         if (exec.isTried()) {
-            boolean runs = exec.started()
-                    .filter(execution -> execution.code().isEmpty())
-                    .isPresent();
+            boolean runs = exec.isRunning();
             throw new HttpRefusal(
                     409, "exec command %s %s".formatted(exec.id(), runs ? "is already running" : "has already run"));
         }
@@ -234,11 +234,7 @@ public final class ExecCalls {
 
     /// Waits for the process's end and publishes it.
     private void follow(Asked exec, Execution execution) {
-        try {
-            publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await())));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Interrupts.runOrReturn(() -> publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
     private Execution begin(Asked exec, StartExecution how) throws IOException {
@@ -278,9 +274,8 @@ public final class ExecCalls {
         try {
             execution.forward(frames::send);
             execution.await();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the client has left");
         }
     }
 
@@ -301,7 +296,7 @@ public final class ExecCalls {
         return from.isDetached();
     }
 
-    private void resize(Call call) throws IOException {
+    private void resize(Call call) throws IOException, InterruptedException {
         int height = size(call, "height");
         int width = size(call, "width");
         Container _ = active(require(call.name("id")).container());
@@ -315,18 +310,13 @@ public final class ExecCalls {
     }
 
     /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
-    private synchronized Asked tried(String id) throws IOException {
+    private synchronized Asked tried(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
-        try {
-            while (!require(id).isTried()) {
-                if (deadline.isOver()) {
-                    throw new HttpRefusal(500, "timeout waiting for exec session ready");
-                }
-                wait(Math.max(1, deadline.left().toMillis()));
+        while (!require(id).isTried()) {
+            if (deadline.isOver()) {
+                throw new HttpRefusal(500, "timeout waiting for exec session ready");
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the client has left");
+            wait(Math.max(1, deadline.left().toMillis()));
         }
         return require(id);
     }
@@ -348,17 +338,12 @@ public final class ExecCalls {
         List<String> arguments = new ArrayList<>(exec.plan().arguments());
         ObjectNode node = JsonBodies.object();
         node.put("ID", exec.id());
-        node.put(
-                "Running",
-                exec.started().filter(execution -> execution.code().isEmpty()).isPresent());
+        node.put("Running", exec.isRunning());
         int code = exec.failure()
                 .orElseGet(() -> exec.started()
                         .map(execution -> execution.code().orElse(0))
                         .orElse(0));
-        boolean over = exec.failure().isPresent()
-                || exec.started()
-                        .filter(execution -> execution.code().isPresent())
-                        .isPresent();
+        boolean over = exec.failure().isPresent() || exec.isEnded();
         if (over) {
             node.put("ExitCode", code);
         } else {
