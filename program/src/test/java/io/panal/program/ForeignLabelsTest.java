@@ -20,8 +20,7 @@ class ForeignLabelsTest {
             docker swarm init --advertise-addr 127.0.0.1
             docker create --name of-image --network none labelled /bin/busybox true
             docker create --name empty --label com.docker.swarm.task.id= plain /bin/busybox true
-            docker create --name build --label io.panal.build plain /bin/busybox true
-            docker create --name hook --label io.panal.pre-start-of=1 plain /bin/busybox true
+            docker create --name build --label io.panal.build plain /bin/busybox true 2>&1 | grep io.panal.build
             docker service create --detach --name kept --network host --stop-signal KILL labelled /bin/busybox sleep 300
             """;
 
@@ -65,7 +64,7 @@ class ForeignLabelsTest {
                 assertThat(runningTasks(next)).isEqualTo(task);
                 assertThat(run(next, "docker ps -a --filter is-task=false --format '{{.Names}}'")
                                 .lines())
-                        .containsExactlyInAnyOrder("of-image", "empty", "build", "hook");
+                        .containsExactlyInAnyOrder("of-image", "empty");
                 run(next, "docker swarm leave --force; docker start --attach of-image; docker rm of-image empty");
             }
         }

@@ -151,7 +151,7 @@ class MembershipIT {
                         "test -e /rows/index.html || hostname >/rows/index.html; exec httpd -f -h /rows")
                 .must();
         rows = Eventually.holds("the rows", () -> place.inside("one", MESH).out(), text -> !text.isEmpty());
-        String container = ask("two", "ps -q");
+        String container = place.docker("two", "ps", "-q").must();
 
         cloneTwo();
         daemon("three", "start");
@@ -162,7 +162,7 @@ class MembershipIT {
         join("three", "worker");
         assertThat(ask("one", "node ls --format {{.Hostname}},{{.Status}}").lines())
                 .containsExactly("one,Ready", "three,Ready", "two,Ready");
-        assertThat(ask("two", "ps -q")).isEqualTo(container);
+        assertThat(place.docker("two", "ps", "-q").must()).isEqualTo(container);
         place.machine("kill", "three").must();
     }
 

@@ -203,7 +203,7 @@ class ProblemsIT {
 
             ask("one", "service rm last");
 
-            Eventually.is("its containers", "", () -> ask("small", "ps -q --filter name=last"));
+            Eventually.is("its containers", "", () -> place.docker("small", "ps", "-q", "-f", "name=last").must());
         } finally {
             limitProcesses("4000");
         }
@@ -217,9 +217,9 @@ class ProblemsIT {
                 SLEEP);
         String container = Eventually.holds(
                 "a healthy task",
-                () -> ask("small", "ps -q --filter health=healthy --filter name=" + service),
+                () -> run("small", "docker ps -q --filter health=healthy --filter name=" + service),
                 id -> !id.isEmpty());
-        String process = ask("small", "inspect -f {{.State.Pid}} " + container);
+        String process = run("small", "docker inspect -f {{.State.Pid}} " + container);
         run("small", "kill -STOP $(ps -o ppid= %s)".formatted(process));
         return process;
     }

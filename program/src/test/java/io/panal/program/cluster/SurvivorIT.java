@@ -103,7 +103,7 @@ class SurvivorIT {
         String key = place.docker("two", "swarm", "unlock-key", "-q").must();
         // The worker may still run tasks of the swarm that it led.
         Eventually.asserted(() -> assertThat(
-                        place.panal("three", "ps", "--format", TASK_ID).must().lines())
+                        place.docker("three", "ps", "--format", TASK_ID).must().lines())
                 .containsExactlyInAnyOrderElementsOf(
                         place.panal("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
                                 .must()

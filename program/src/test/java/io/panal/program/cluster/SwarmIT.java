@@ -112,7 +112,7 @@ class SwarmIT {
         cluster.docker("node", "update", "--availability", "drain", "stranger").must();
         Eventually.asserted(() -> {
             assertThat(cluster.machinesOf(EVERYWHERE)).containsExactlyInAnyOrderElementsOf(Cluster.MACHINES);
-            assertThat(place.panal("stranger", "ps", "-q").must()).isEmpty();
+            assertThat(place.docker("stranger", "ps", "-q").must()).isEmpty();
         });
         cluster.docker("node", "update", "--availability", "active", "stranger").must();
         Eventually.asserted(
