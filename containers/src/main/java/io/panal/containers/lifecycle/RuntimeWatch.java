@@ -8,8 +8,9 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.OrphanedShims;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -54,8 +55,7 @@ public final class RuntimeWatch {
             return List.of(Condition.critical(
                     Kind.RUNTIME,
                     "containerd does not answer, so no container starts or stops",
-                    "on that node, run `kill -9 $(cat %s)`: the daemon starts another, and containers keep running"
-                            .formatted(containerd.socket().resolveSibling("containerd.pid"))));
+                    Cure.KILL_CONTAINERD.text(containerd.socket().resolveSibling("containerd.pid"))));
         }
         killed.values().removeIf(Deadline::isOver);
         List<Condition> found = new ArrayList<>(killed.keySet());
@@ -132,16 +132,15 @@ public final class RuntimeWatch {
             Condition ended = about(
                     container,
                     "the shim of container %s hung after the container had ended",
-                    "none is needed: the daemon has killed the shim");
+                    Cure.SHIM_KILLED.text());
             killed.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return about(
                 container,
                 "the shim of container %s does not answer, so its state and health are unknown",
-                shim.map(process -> "on that node, run `kill -9 %d`, which ends its containers; services replace theirs"
-                                .formatted(process.pid()))
-                        .orElse("end its shim on that node"));
+                shim.map(process -> Cure.KILL_SHIM.text(process.pid()))
+                        .orElse(Cure.END_SHIM.text()));
     }
 
     /// @param cause a format for the container's name

@@ -1,10 +1,11 @@
 package io.panal.containers.reserve;
 
 import io.panal.containers.plan.ContainersSettings;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
-import io.panal.kernel.system.CgroupShares;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.kernel.system.CgroupShares.Use;
+import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,7 +69,7 @@ public final class HostReserve {
             return List.of(Condition.note(
                     Kind.MEMORY,
                     "the kernel counts no memory of containers, so none is kept back",
-                    "add cgroup_enable=memory to its command line"));
+                    Cure.COUNT_MEMORY.text()));
         }
         Use host = groups.memoryOfHost();
         Use share = groups.memory(parent);
@@ -87,21 +88,14 @@ public final class HostReserve {
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
                             .formatted(share.used() / MIB, desired / MIB, mostBy(largest)),
-                    "add memory or nodes"
-                            + largest.map(tenant -> ", or set a limit: "
-                                            + limiting(
-                                                    tenant,
-                                                    "--limit-memory %1$dm",
-                                                    "--memory %1$dm --memory-swap %1$dm",
-                                                    desired / 2 / MIB))
-                                    .orElse("")));
+                    largest.map(tenant -> limitOfMemory(tenant, desired / 2 / MIB)).orElse(Cure.ADD_MEMORY.text())));
         } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
             found.add(
                     Condition.critical(
                             Kind.MEMORY,
                             "memory has run out: %d of %d MiB are in use, %d of them by containers"
                                     .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
-                            "stop other programs of that host, or keep more back for them with reserved-memory in daemon.json"));
+                            Cure.RESERVE_MEMORY.text()));
         }
         return found;
     }
@@ -132,18 +126,14 @@ public final class HostReserve {
                                 Kind.MEMORY,
                                 "%s has lost %d of its processes at its own limit of memory"
                                         .formatted(tenant.name(), count),
-                                "raise that limit, or make its program use less")
+                                Cure.RAISE_LIMIT.text())
                         .withSubject(tenant.name()));
             } else {
                 found.add(Condition.warning(
                                 Kind.MEMORY,
                                 "out of memory: the kernel has killed %d of the processes of %s"
                                         .formatted(count, tenant.name()),
-                                "add memory or nodes, or set a limit: "
-                                        + limiting(
-                                                tenant,
-                                                "--limit-memory %1$dm",
-                                                "--memory %1$dm --memory-swap %1$dm",
+                                limitOfMemory(tenant,
                                                 groups.memoryOfHost().limit() / 3 / MIB))
                         .withSubject(tenant.name()));
             }
@@ -158,7 +148,7 @@ public final class HostReserve {
             return List.of(Condition.note(
                     Kind.PROCESSES,
                     "the kernel counts no processes of containers, so none are kept back",
-                    "use a kernel with the controller pids"));
+                    Cure.COUNT_PROCESSES.text()));
         }
         Use host = groups.processesOfHost();
         Use share = groups.processes(parent);
@@ -180,13 +170,9 @@ public final class HostReserve {
                 Kind.PROCESSES,
                 "processes have run out: %d of %d are in use, %d of them by containers%s"
                         .formatted(host.used(), host.limit(), share.used(), mostBy(largest)),
-                largest.map(tenant -> "set a limit: "
-                                + limiting(
-                                        tenant,
-                                        "--limit-pids %d",
-                                        "--pids-limit %d",
+                largest.map(tenant -> limitOfProcesses(tenant,
                                         Math.max(PROCESSES_OF_START, limit / 4)))
-                        .orElse("stop other programs of that host")));
+                        .orElse(Cure.STOP_PROGRAMS.text())));
     }
 
     private long allowed(long desired, Use share) {
@@ -209,10 +195,15 @@ public final class HostReserve {
         return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
     }
 
-    private static String limiting(Tenant tenant, String ofService, String ofContainer, long value) {
+    private static String limitOfMemory(Tenant tenant, long mebibytes) {
         return tenant.service().isEmpty()
-                ? "`docker stop %2$s && docker update %1$s %2$s && docker start %2$s`"
-                        .formatted(ofContainer.formatted(value), tenant.name())
-                : "`docker service update %s %s`".formatted(ofService.formatted(value), tenant.service());
+                ? Cure.LIMIT_CONTAINER_MEMORY.text(mebibytes, tenant.name())
+                : Cure.LIMIT_SERVICE_MEMORY.text(mebibytes, tenant.service());
+    }
+
+    private static String limitOfProcesses(Tenant tenant, long count) {
+        return tenant.service().isEmpty()
+                ? Cure.LIMIT_CONTAINER_PROCESSES.text(count, tenant.name())
+                : Cure.LIMIT_SERVICE_PROCESSES.text(count, tenant.service());
     }
 }

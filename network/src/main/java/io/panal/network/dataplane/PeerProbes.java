@@ -2,8 +2,9 @@ package io.panal.network.dataplane;
 
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -66,7 +67,7 @@ public final class PeerProbes {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
                 String cure = count < BURST
-                        ? "some pass, so check the network between the hosts, and their load"
+                        ? Cure.CHECK_NETWORK.text()
                         : cure(around, peer, reached.contains(peer));
                 found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
                         .withSubject(peer.id().value()));
@@ -90,8 +91,7 @@ public final class PeerProbes {
             return List.of(Condition.warning(
                             Kind.PEERS,
                             LOST + peer.hostname(),
-                            "only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"
-                                    .formatted(around.self().address(), peer.address()))
+                            Cure.SET_MTU.text(around.self().address(), peer.address()))
                     .withSubject(peer.id().value()));
         }
         turn++;
@@ -123,10 +123,8 @@ public final class PeerProbes {
 
     private static String cure(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
         return isHostThere
-                ? "%s reaches %s, so open %d/udp between them in both directions; `panal network doctor` checks their kernels"
-                        .formatted(around.self().address(), peer.address(), around.dataPathPort())
-                : "%s does not reach %s at all: repair the route or the firewalls between them"
-                        .formatted(around.self().address(), peer.address());
+                ? Cure.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
+                : Cure.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
 
     /// If every link is bad, the fault is this node's.
@@ -136,8 +134,7 @@ public final class PeerProbes {
                     Kind.PEERS,
                     "it is behind NAT, and cut off from the overlay networks: its packets come from %s, but it has joined with the address %s"
                             .formatted(around.source(), around.self().address()),
-                    "forward %d/udp and %d/tcp of the gateway to it, and run there, with the token of its role: `docker swarm join --advertise-addr %s --token <token> <manager>:2377`. It stays the same node. Or put the hosts into one VPN"
-                            .formatted(around.dataPathPort(), around.self().port(), around.source())));
+                    Cure.FORWARD_PORTS.text(around.dataPathPort(), around.self().port(), around.source())));
         }
         String peers = around.peers().stream()
                 .map(Surroundings.Peer::hostname)

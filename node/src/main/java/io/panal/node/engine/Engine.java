@@ -8,6 +8,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Operation;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.http.ApiVersion;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
@@ -264,7 +265,7 @@ public final class Engine implements Handler, AutoCloseable {
                         users
                                 .problem()
                                 .map(reason -> Condition.warning(
-                                                Condition.Kind.PORTS, reason, "stop the program that has that port")
+                                                Condition.Kind.PORTS, reason, Cure.FREE_PORT.text())
                                         .withSubject("users"))
                                 .stream(),
                         audit
@@ -272,7 +273,7 @@ public final class Engine implements Handler, AutoCloseable {
                                 .map(reason -> Condition.warning(
                                                 Condition.Kind.DISK,
                                                 reason,
-                                                "free that disk before the daemon restarts; the lines wait in its memory")
+                                                Cure.FREE_AUDIT_DISK.text())
                                         .withSubject("audit"))
                                 .stream())
                 .toList();

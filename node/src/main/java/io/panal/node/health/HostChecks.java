@@ -4,9 +4,10 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.health.ConditionHistory;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
@@ -110,7 +111,7 @@ final class HostChecks implements AutoCloseable {
                             "the check of %s fails: %s"
                                     .formatted(
                                             kind.word(), failed instanceof IOException ? failed.getMessage() : failed),
-                            "remove that cause"));
+                            Cure.REMOVE_CAUSE.text()));
         }
     }
 

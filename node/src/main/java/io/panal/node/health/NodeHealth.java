@@ -11,8 +11,9 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
@@ -118,7 +119,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                 Condition.critical(
                         Kind.DAEMON,
                         "in its daemon, %s takes more than %d s (%s)".formatted(late.what(), seconds, late.worker()),
-                        "check that host's load and disks; its log says where the daemon waits. `systemctl restart panal` there keeps the containers running");
+                        Cure.CHECK_LOAD.text());
         };
         return found.withSubject(late.worker()).withSince(late.since());
     }

@@ -7,8 +7,9 @@ import io.panal.containers.reserve.HostReserve;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.DiskSpace;
@@ -66,7 +67,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 Kind.PORTS,
                 () -> node.portProblem()
                         .map(reason -> List.of(
-                                Condition.warning(Kind.PORTS, reason, "on that node, run `systemctl restart panal`")))
+                                Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
                         .orElse(List.of()));
         checks.put(Kind.NETWORKS, this::networks);
         checks.put(Kind.ROUTES, this::routes);
@@ -92,8 +93,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .map(name -> Condition.warning(
                                 Kind.RUNTIME,
                                 "task %s is paused".formatted(name),
-                                "unless a backup is copying its volume, run on that node: `docker unpause %s`"
-                                        .formatted(name))
+                                Cure.UNPAUSE.text(name))
                         .withSubject("paused " + name));
     }
 
@@ -110,7 +110,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .map(path -> Condition.warning(
                                 Kind.VOLUMES,
                                 "the file system of %s does not answer, so its containers wait".formatted(path),
-                                "bring its server back; `findmnt --nocanonicalize` on that node names it")
+                                Cure.RESTORE_SHARE.text())
                         .withSubject(path.toString()))
                 .toList();
     }
@@ -129,14 +129,13 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
 
     /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
     static List<Condition> disk(Path data, DiskSpace space) {
-        String cure = "on that node, remove files or enlarge the disk: `du -xah " + data
-                + " | sort -h | tail` shows the largest";
+        String cure = Cure.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
             found.add(Condition.critical(
                     Kind.DISK,
                     "the disk of %s is read-only".formatted(data),
-                    "`dmesg` on that node says why; repair the file system"));
+                    Cure.REPAIR_DISK.text()));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
                     Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
@@ -149,8 +148,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         if (space.freeInodes() < space.inodes() / PARTS) {
             String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
                     .formatted(data, space.freeInodes(), space.inodes());
-            String few = "on that node, remove small files: `du -x --inodes %s | sort -n | tail` shows where they are"
-                    .formatted(data);
+            String few = Cure.FREE_INODES.text(data);
             found.add((space.freeInodes() < FREE_INODES_MIN
                             ? Condition.critical(Kind.DISK, cause, few)
                             : Condition.warning(Kind.DISK, cause, few))
@@ -168,7 +166,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 .formatted(
                                         Durations.human(ahead.abs().toSeconds()).toLowerCase(Locale.ROOT),
                                         ahead.isPositive() ? "ahead of" : "behind"),
-                        "on that node, run `timedatectl set-ntp true`"));
+                        Cure.SET_CLOCK.text()));
     }
 
     /// A certificate lasts at least an hour, and is renewed after at most four fifths of its time.
@@ -181,7 +179,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
                         "its certificate expires at %s, and was not renewed".formatted(measures.certificateEnd()),
-                        "`docker info` on that node says why"));
+                        Cure.SEE_INFO.text()));
             }
             node.manager()
                     .filter(role -> role.term() > 0)
@@ -194,7 +192,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     private List<Condition> networks() {
         return dataplane.problems().stream()
                 .map(reason -> Condition.warning(
-                                Kind.NETWORKS, reason, "remove that cause; `panal network doctor` checks again")
+                                Kind.NETWORKS, reason, Cure.REMOVE_NETWORK_CAUSE.text())
                         .withSubject(Integer.toHexString(reason.hashCode())))
                 .toList();
     }
@@ -203,12 +201,12 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         List<Condition> found = new ArrayList<>();
         proxy.problem()
                 .ifPresent(reason -> found.add(
-                        Condition.critical(Kind.ROUTES, reason, "remove that cause; the node tries again by itself")));
+                        Condition.critical(Kind.ROUTES, reason, Cure.REMOVE_PROXY_CAUSE.text())));
         proxy.closedPorts()
                 .forEach((route, reason) -> found.add(Condition.warning(
                                 Kind.ROUTES,
                                 route + ": " + reason,
-                                "write the container's own port into the label, and let the program listen on 0.0.0.0")
+                                Cure.CORRECT_PORT.text())
                         .withSubject(route)));
         return found;
     }
