@@ -24,6 +24,7 @@ import io.panal.core.schedule.Cron;
 import io.panal.core.template.GoTemplate;
 import io.panal.core.template.Row;
 import io.panal.core.template.TemplateFailure;
+import io.panal.core.template.WorkBudget;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Glob;
 import io.panal.core.text.IgnoreFile;
@@ -216,7 +217,7 @@ public final class FuzzTargets {
     }
 
     private static void template(Input input) {
-        GoTemplate.bounded(input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))));
+        GoTemplate.bounded(input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))), new WorkBudget(1 << 20));
     }
 
     private static void dns(Input input) {

@@ -1,6 +1,7 @@
 package io.panal.core.access;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -159,6 +160,7 @@ public record Deployer(User user, View view) {
                 .or(() -> new ServiceRights(this, view, stack).refusal(spec))
                 .or(() -> refusalOfCount(id, spec, stack))
                 .or(() -> refusalOfRoutes(id, spec, stack))
+                .or(() -> ExpansionBudget.excessOfStack(spec, stack, view).map(this::onlyAdministrators))
                 .or(() -> VolumeUse.of(
                                 Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
                                 spec.taskTemplate(),

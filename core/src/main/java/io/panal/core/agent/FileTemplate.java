@@ -22,9 +22,17 @@ public final class FileTemplate {
     /// The only supported driver.
     public static final String DRIVER = "golang";
 
+    /// For all templates of one task, filled in and in base 64.
+    public static final int TASK_BYTES_MAX = 4 << 20;
+
+    /// The same for all tasks of the swarm, because the leader keeps a copy for each.
+    public static final int SWARM_BYTES_MAX = 48 << 20;
+
     private static final Pattern FUNCTION = Pattern.compile("(env|secret|config)\\s+(?:\"([^\"]*)\"|`([^`]*)`)");
 
     private final TaskTemplate task;
+
+    /// In base 64 until they are inserted: a task may have one file at many targets.
     private final Map<String, String> values = new TreeMap<>();
 
     /// @param files secrets and configs by id, base 64
@@ -33,27 +41,39 @@ public final class FileTemplate {
         for (String variable : container.env()) {
             int equals = variable.indexOf('=');
             if (equals > 0) {
-                values.putIfAbsent("env " + variable.substring(0, equals), variable.substring(equals + 1));
+                values.putIfAbsent("env " + variable.substring(0, equals), encoded(variable.substring(equals + 1)));
             }
         }
         for (var secret : container.secrets()) {
             String target = secret.file().map(ContainerSpec.FileTarget::name).orElse(secret.secretName());
-            values.put("secret " + target, text(files.getOrDefault(secret.secretId(), "")));
+            values.put("secret " + target, files.getOrDefault(secret.secretId(), ""));
         }
         for (var config : container.configs()) {
             String target = config.file().map(ContainerSpec.FileTarget::name).orElse(config.configName());
-            values.put("config " + target, text(files.getOrDefault(config.configId(), "")));
+            values.put("config " + target, files.getOrDefault(config.configId(), ""));
         }
     }
 
-    /// Fills in the placeholders. Returns the file unchanged if it contains a placeholder that [#unknown] reports.
+    /// Fills in the placeholders. Returns the file unchanged if it contains a placeholder without a value.
     ///
-    /// @param data base 64
-    /// @return base 64
-    public String filled(String data) {
-        return task.expand(text(data), placeholder -> function(placeholder).map(name -> values.getOrDefault(name, "")))
-                .map(filled -> Base64.getEncoder().encodeToString(filled.getBytes(StandardCharsets.UTF_8)))
-                .orElse(data);
+    /// @param data the template, in base 64
+    /// @return base 64; empty if that would exceed `bytesMax`
+    public Optional<String> filled(String data, long bytesMax) {
+        List<String> unknown = new ArrayList<>();
+        Optional<String> filled = task.expand(text(data), bytesMax, placeholder -> {
+            Optional<String> name = function(placeholder);
+            if (name.isEmpty()) {
+                unknown.add(placeholder);
+            }
+            return name.map(key -> text(values.getOrDefault(key, "")));
+        });
+        return unknown.isEmpty()
+                ? filled.map(FileTemplate::encoded).filter(file -> file.length() <= bytesMax)
+                : Optional.of(data);
+    }
+
+    private static String encoded(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// The first unsupported placeholder; empty if there is none.
@@ -61,7 +81,7 @@ public final class FileTemplate {
     /// @param data base 64
     public static Optional<String> unknown(String data) {
         List<String> unknown = new ArrayList<>();
-        Optional<String> filled = TaskTemplate.ofAny(Map.of()).expand(text(data), placeholder -> {
+        Optional<String> filled = TaskTemplate.ofAny(Map.of()).expand(text(data), Long.MAX_VALUE, placeholder -> {
             boolean isKnown = placeholder.startsWith(".Service.Labels.")
                     || function(placeholder).isPresent();
             if (!isKnown) {
@@ -80,7 +100,7 @@ public final class FileTemplate {
     public static Optional<String> missing(String data, ContainerSpec container) {
         var template = new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of());
         List<String> missing = new ArrayList<>();
-        Optional<String> _ = template.task.expand(text(data), placeholder -> {
+        Optional<String> _ = template.task.expand(text(data), Long.MAX_VALUE, placeholder -> {
             function(placeholder)
                     .filter(name -> !name.startsWith("env ") && !template.values.containsKey(name))
                     .ifPresent(missing::add);

@@ -193,6 +193,9 @@ public final class ServiceRules {
         if (template.expand(container.hostname()).isEmpty()) {
             throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDERS));
         }
+        if (template.hostname(container.hostname()).isEmpty()) {
+            throw ApiRefusal.invalid("the hostname has more than 253 characters, or its template needs too much work");
+        }
         for (String variable : container.env()) {
             if (template.expand(variable).isEmpty()) {
                 throw ApiRefusal.invalid("expanding env failed: %s; %s".formatted(variable, PLACEHOLDERS));

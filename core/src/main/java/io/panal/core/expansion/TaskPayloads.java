@@ -1,44 +1,81 @@
-package io.panal.core.manager.dispatcher;
+package io.panal.core.expansion;
 
 import io.panal.core.agent.FileTemplate;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
-import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskTemplate;
 import io.panal.core.store.View;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The content of a task's secrets and configs for its node, with templates filled in.
-final class TaskPayloads {
+public final class TaskPayloads {
     private TaskPayloads() {}
 
     private record Payload(String id, String data, boolean isTemplate) {}
 
     /// @return base 64, by id
-    static Map<String, String> of(Task task, Revision revision, View view) {
+    /// @throws IllegalArgumentException if the templates exceed their budget: an earlier release has admitted them,
+    or
+    ///     a global service has grown
+    public static Map<String, String> of(Task task, Revision revision, View view) {
         Optional<ContainerSpec> container = revision.spec().containerSpec();
         if (container
                 .filter(spec -> !spec.secrets().isEmpty() || !spec.configs().isEmpty())
                 .isEmpty()) {
             return Map.of();
         }
-        List<Payload> payloads =
-                container.stream().flatMap(spec -> all(spec, view)).toList();
-        Map<String, String> files = new TreeMap<>();
-        payloads.forEach(payload -> files.put(payload.id(), payload.data()));
-        if (payloads.stream().anyMatch(Payload::isTemplate)) {
-            template(task, container.orElseThrow(), files, view)
-                    .ifPresent(template -> payloads.stream()
-                            .filter(Payload::isTemplate)
-                            .forEach(payload -> files.put(payload.id(), template.filled(payload.data()))));
+        Map<String, String> files = stored(container.get(), view);
+        if (hasTemplates(container.get(), view)) {
+            // An update may double the tasks for a moment.
+            long share = 2L
+                    * FileTemplate.SWARM_BYTES_MAX
+                    / Math.max(1, view.countOf(task.serviceId()).live());
+            long bytesMax = Math.min(share, FileTemplate.TASK_BYTES_MAX);
+            template(task, view)
+                    .ifPresent(template -> files.putAll(filled(template, container.get(), bytesMax, view)
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    "its templates become more than %d bytes for each task".formatted(bytesMax)))));
         }
+        return files;
+    }
+
+    static boolean hasTemplates(ContainerSpec container, View view) {
+        return all(container, view).anyMatch(Payload::isTemplate);
+    }
+
+    /// The size of a task's files in base 64, each as often as it has targets.
+    static long storedBytes(ContainerSpec container, View view) {
+        return all(container, view)
+                .mapToLong(payload -> payload.data().length())
+                .sum();
+    }
+
+    /// The templates alone; empty if together they exceed `bytesMax`.
+    static Optional<Map<String, String>> filled(TaskTemplate task, ContainerSpec container, long bytesMax, View view) {
+        var template = new FileTemplate(task, container, stored(container, view));
+        Map<String, String> files = new TreeMap<>();
+        long left = bytesMax;
+        for (Payload payload : all(container, view).filter(Payload::isTemplate).toList()) {
+            Optional<String> file = template.filled(payload.data(), left);
+            if (file.isEmpty()) {
+                return Optional.empty();
+            }
+            // A template that shrinks has cost its reading.
+            left -= Math.max(file.get().length(), payload.data().length());
+            files.put(payload.id(), file.get());
+        }
+        return Optional.of(files);
+    }
+
+    private static Map<String, String> stored(ContainerSpec container, View view) {
+        Map<String, String> files = new TreeMap<>();
+        all(container, view).forEach(payload -> files.put(payload.id(), payload.data()));
         return files;
     }
 
@@ -58,12 +95,12 @@ final class TaskPayloads {
         return Stream.concat(secrets, configs);
     }
 
-    private static Optional<FileTemplate> template(
-            Task task, ContainerSpec container, Map<String, String> files, View view) {
-        Optional<Service> service = view.services().find(task.serviceId());
-        Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
-        return service.flatMap(parent -> node.flatMap(at -> at.description()
-                .map(description ->
-                        new FileTemplate(new TaskTemplate(parent, task, at.id(), description), container, files))));
+    private static Optional<TaskTemplate> template(Task task, View view) {
+        Optional<Node> node = task.nodeId().flatMap(view.nodes()::find);
+        return view.services()
+                .find(task.serviceId())
+                .flatMap(service -> node.flatMap(Node::description)
+                        .map(description ->
+                                new TaskTemplate(service, task, node.get().id(), description)));
     }
 }

@@ -2,15 +2,22 @@ package io.panal.core.health;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 
 /// The swarm's state as its leader has it at one moment.
 ///
 /// @param now the leader's clock
 /// @param ahead by how much the state's time stamps are ahead of that clock
-public record Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
+/// @param setAside the services on which the leader's work has failed, each with its exception
+public record Observation(View view, Id<Node> leader, Instant now, Duration ahead, Map<Id<Service>, String> setAside) {
+    public Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
+        this(view, leader, now, ahead, Map.of());
+    }
+
     /// What the clock showed at a time stamp of the state.
     Instant dated(Instant stamp) {
         Instant then = stamp.minus(ahead);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,17 +43,35 @@ public final class Problems {
 
     /// The problems of a swarm. Reads every node, task and volume once.
     public static List<Problem> of(Observation seen) {
-        List<Problem> all = new ArrayList<>(NodeProblems.of(seen));
-        PeerProblems.of(seen.view()).forEach((node, condition) -> all.add(Problem.reportedBy(node, condition)));
-        all.addAll(ServiceProblems.of(seen));
-        all.addAll(VolumeProblems.of(seen));
-        all.addAll(LabelProblems.of(seen));
-        all.addAll(routes(seen));
+        List<Problem> all = new ArrayList<>(checked(Kind.NODES, NodeProblems::of, seen));
+        all.addAll(checked(Kind.PEERS, Problems::peers, seen));
+        all.addAll(checked(Kind.SERVICES, ServiceProblems::of, seen));
+        all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
+        all.addAll(checked(Kind.LABELS, LabelProblems::of, seen));
+        all.addAll(checked(Kind.ROUTES, Problems::routes, seen));
         seen.view().cluster().ifPresent(cluster -> all.addAll(swarm(cluster, seen)));
         seen.view()
                 .alertSecrets()
                 .forEach(secret -> new Receiver(secret).problem(seen).ifPresent(all::add));
         return sorted(all);
+    }
+
+    /// Deployers and workers write what a check reads, so its failure must end neither the daemon nor the alerts.
+    private static List<Problem> checked(Kind kind, Function<Observation, List<Problem>> check, Observation seen) {
+        try {
+            return check.apply(seen);
+        } catch (RuntimeException | StackOverflowError failure) {
+            String cause = "the check of %s fails: %s".formatted(kind.word(), failure);
+            Condition blind = Condition.critical(Kind.DAEMON, cause, "undo the last change, and report this fault");
+            return List.of(Problem.of(
+                    Problem.Subject.SWARM, blind.withSubject(kind.word()).withSince(seen.now())));
+        }
+    }
+
+    private static List<Problem> peers(Observation seen) {
+        return PeerProblems.of(seen.view()).entrySet().stream()
+                .map(found -> Problem.reportedBy(found.getKey(), found.getValue()))
+                .toList();
     }
 
     /// The problems of a node that knows nothing of the others.

@@ -58,9 +58,27 @@ final class ServiceProblems {
     static List<Problem> of(Observation seen) {
         var rules = new ServiceProblems(seen);
         List<Problem> found = new ArrayList<>();
-        seen.view().services().all().forEach(service -> rules.of(service).ifPresent(found::add));
+        seen.view()
+                .services()
+                .all()
+                .forEach(service ->
+                        rules.setAside(service).or(() -> rules.of(service)).ifPresent(found::add));
         seen.view().nodes().all().forEach(node -> rules.unstopped(node).ifPresent(found::add));
         return found;
+    }
+
+    private Optional<Problem> setAside(Service service) {
+        String name = service.spec().name();
+        return Optional.ofNullable(seen.setAside().get(service.id()))
+                .map(failure -> Problem.of(
+                        Problem.Subject.of(service),
+                        Condition.critical(
+                                        Kind.SERVICES,
+                                        "service %s is set aside, so none of its tasks is started or replaced: %s"
+                                                .formatted(name, failure),
+                                        "undo its last change, or run `docker service rm %s`; the leader's log has the details"
+                                                .formatted(name))
+                                .withSince(seen.dated(service.meta().updatedAt()))));
     }
 
     private Optional<Problem> of(Service service) {

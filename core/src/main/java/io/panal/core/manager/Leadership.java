@@ -15,10 +15,12 @@ import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Kind;
@@ -54,6 +56,8 @@ final class Leadership {
     private final Rollouts rollouts = new Rollouts();
     private final SteadyTime time;
     private final Dispatcher dispatcher;
+    private final Quarantine quarantine;
+    private Map<Id<Service>, String> setAside = Map.of();
     private final Deque<Asked> requests = new ArrayDeque<>();
     private final Id<Node> self;
     private final MemberReconciler members;
@@ -87,6 +91,7 @@ final class Leadership {
         members.beginAnew();
         this.time = onwards(led.view(), now);
         this.dispatcher = new Dispatcher(limits, time(now));
+        this.quarantine = dispatcher.quarantine();
     }
 
     /// Time stamps in the state never go back. If a former leader's clock was ahead of this one, the new term's
@@ -165,10 +170,31 @@ final class Leadership {
         } else {
             dispatcher.forgetTaken();
             batchChanges = Math.min(limits.batchChanges(), batchChanges * 2);
-            dispatcher.changed(Changed.by(done.get().changes(), view, event.view()), event.view());
+            follow(done.get().changes(), event.view());
+        }
+        for (Id<Service> service : setAside.keySet()) {
+            // Only a spec that has changed gets another chance at once.
+            if (view.services().find(service).isPresent()
+                    && !view.services()
+                            .find(service)
+                            .map(Service::spec)
+                            .equals(event.view().services().find(service).map(Service::spec))) {
+                quarantine.release(service);
+                agenda.wake(service);
+                dispatcher.forgetOrders();
+            }
         }
         view = event.view();
         reply(done.get().responses(), effects);
+    }
+
+    private void follow(Batch changes, View next) {
+        try {
+            dispatcher.changed(Changed.by(changes, view, next), next);
+        } catch (RuntimeException | StackOverflowError failure) {
+            quarantine.note("version=" + next.version(), failure);
+            dispatcher.forgetOrders();
+        }
     }
 
     void connected(Id<Node> node, String session, long generation, Instant now) {
@@ -250,6 +276,11 @@ final class Leadership {
                 propose(new Batch(now, List.of()), List.of(), effects);
             }
         } else if (underway.isEmpty()) {
+            List<Id<Service>> released = quarantine.releaseDue(now);
+            if (!released.isEmpty()) {
+                released.forEach(agenda::wake);
+                dispatcher.forgetOrders();
+            }
             sweep.advance(view, now, agenda);
             agenda.advanceTo(now);
             if (!requests.isEmpty()
@@ -264,28 +295,82 @@ final class Leadership {
             }
         }
         effects.addAll(dispatcher.orders(view, now));
+        quarantine.takeFaults().forEach(fault -> effects.add(new ManagerEffect.Survived(fault)));
+        if (!setAside.equals(quarantine.reasons())) {
+            setAside = quarantine.reasons();
+            effects.add(new ManagerEffect.SetAside(setAside));
+        }
     }
 
     private void turn(Instant now, List<ManagerEffect> effects) {
-        Turn turn = new Turn(view, new Moment(now, time.jumps(), time.ahead()), names, limits.batching(batchChanges));
+        Turn turn = new Turn(
+                view, new Moment(now, time.jumps(), time.ahead()), names, limits.batching(batchChanges), quarantine);
         List<Waiting> responses = new ArrayList<>();
+        try {
+            admit(turn, responses, effects);
+            scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
+            overdue =
+                    TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
+        } catch (RuntimeException | StackOverflowError failure) {
+            if (!recover(turn, responses, failure, effects)) {
+                throw failure;
+            }
+            return;
+        }
+        postponed = turn.isPostponed();
+        if (turn.draft().isEmpty()) {
+            dispatcher.forgetTaken();
+            reply(responses, effects);
+        } else {
+            propose(turn.draft().batch(), responses, effects);
+        }
+    }
+
+    /// @param responses receives the requests that wait for the commit
+    private void admit(Turn turn, List<Waiting> responses, List<ManagerEffect> effects) {
         while (!requests.isEmpty() && !turn.isFull()) {
             Asked asked = requests.remove();
+            turn.worksFor(new Turn.Suspect.OfRequest(asked.request()));
             Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
+            // The indexes must take the change here, or every manager would fail on it after the commit.
+            View _ = turn.view();
             if (response instanceof Response.Done) {
                 responses.add(new Waiting(asked, response));
             } else {
                 effects.add(new ManagerEffect.Reply(asked.request(), response));
             }
         }
-        scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
-        overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
-        postponed = turn.isPostponed();
-        if (turn.draft().isEmpty()) {
-            reply(responses, effects);
-        } else {
-            propose(turn.draft().batch(), responses, effects);
+        turn.worksForAll();
+    }
+
+    /// Throws a failed turn's draft away, removes its cause, and has the next turn do the rest again.
+    ///
+    /// @return false if nothing can be blamed, so that every turn would fail
+    private boolean recover(Turn turn, List<Waiting> responses, Throwable failure, List<ManagerEffect> effects) {
+        if (turn.suspect().isEmpty() && !responses.isEmpty()) {
+            responses.forEach(waiting -> refuse(waiting.request(), failure, effects));
+            responses.clear();
+        } else if (turn.suspect().isEmpty() && !dispatcher.blameTaken(failure)) {
+            return false;
         }
+        responses.reversed().forEach(waiting -> requests.addFirst(waiting.asked()));
+        dispatcher.takeAgain();
+        turn.suspect().ifPresent(suspect -> {
+            switch (suspect) {
+                case Turn.Suspect.OfService(Id<Service> service) -> quarantine.add(service, failure);
+                case Turn.Suspect.OfNode(Id<Node> node) -> dispatcher.blame(node, failure);
+                case Turn.Suspect.OfRequest(long request) -> refuse(request, failure, effects);
+            }
+        });
+        beginAnew();
+        postponed = true;
+        return true;
+    }
+
+    private void refuse(long request, Throwable failure, List<ManagerEffect> effects) {
+        quarantine.note("request=" + request, failure);
+        String reason = "the leader has failed on this request, and has changed nothing: its log says why";
+        effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }
 
     private void propose(Batch batch, List<Waiting> responses, List<ManagerEffect> effects) {

@@ -48,6 +48,19 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     @Override
     public List<ManagerEffect> on(ManagerEvent event, Instant now) {
         List<ManagerEffect> effects = new ArrayList<>();
+        try {
+            hear(event, now, effects);
+        } catch (RuntimeException failure) {
+            if (!(event instanceof ManagerEvent.FromNode message) || leadership.isEmpty()) {
+                throw failure;
+            }
+            leadership.get().dispatcher().blame(message.node(), failure);
+        }
+        leadership.ifPresent(term -> term.advance(now, effects));
+        return effects;
+    }
+
+    private void hear(ManagerEvent event, Instant now, List<ManagerEffect> effects) {
         switch (event) {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
@@ -80,8 +93,6 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case ClockJumped(Duration by) -> leadership.ifPresent(term -> term.clockJumped(by));
             case Woken _ -> {}
         }
-        leadership.ifPresent(term -> term.advance(now, effects));
-        return effects;
     }
 
     /// A node that connected during a change of leader would wait for orders that never come. Ending its session

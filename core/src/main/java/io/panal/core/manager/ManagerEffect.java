@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import io.panal.core.agent.Assignments;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.scaler.LoadHistory;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -40,4 +41,10 @@ public sealed interface ManagerEffect {
 
     /// Keep these for clients who ask, in place of the former ones.
     record Measured(Map<Id<Service>, LoadHistory> services) implements ManagerEffect {}
+
+    /// Log an exception after which the leader goes on.
+    record Survived(Quarantine.Fault fault) implements ManagerEffect {}
+
+    /// List these services as problems, each with its exception, in place of the previous ones.
+    record SetAside(Map<Id<Service>, String> services) implements ManagerEffect {}
 }

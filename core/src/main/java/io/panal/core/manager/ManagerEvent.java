@@ -44,6 +44,11 @@ public sealed interface ManagerEvent {
     /// The batch is not committed, because it is larger than the log allows.
     record TooLarge(long batch) implements ManagerEvent {}
 
+    /// What a node says is input, not an invariant: an exception over it ends only that node's session.
+    sealed interface FromNode extends ManagerEvent {
+        Id<Node> node();
+    }
+
     /// A node's agent has connected. This ends the node's earlier session.
     record SessionOpened(
             Id<Node> node,
@@ -51,31 +56,31 @@ public sealed interface ManagerEvent {
             Node.Description description,
             String address,
             Optional<Membership.Report> report)
-            implements ManagerEvent {
+            implements FromNode {
         public SessionOpened(Id<Node> node, String session, Node.Description description, String address) {
             this(node, session, description, address, Optional.empty());
         }
     }
 
-    record MembershipReported(Id<Node> node, String session, Membership.Report report) implements ManagerEvent {}
+    record MembershipReported(Id<Node> node, String session, Membership.Report report) implements FromNode {}
 
-    record HeartbeatReceived(Id<Node> node, String session) implements ManagerEvent {}
+    record HeartbeatReceived(Id<Node> node, String session) implements FromNode {}
 
-    record Reported(Id<Node> node, String session, List<Report> reports) implements ManagerEvent {
+    record Reported(Id<Node> node, String session, List<Report> reports) implements FromNode {
         public Reported {
             reports = List.copyOf(reports);
         }
     }
 
-    record LoadReported(Id<Node> node, String session, LoadReport report) implements ManagerEvent {}
+    record LoadReported(Id<Node> node, String session, LoadReport report) implements FromNode {}
 
-    record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements ManagerEvent {}
+    record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements FromNode {}
 
     /// The node's kernel matches the orders of this generation.
-    record Connected(Id<Node> node, String session, long generation) implements ManagerEvent {}
+    record Connected(Id<Node> node, String session, long generation) implements FromNode {}
 
     /// The node's daemon stops, but its containers continue.
-    record Paused(Id<Node> node, String session) implements ManagerEvent {}
+    record Paused(Id<Node> node, String session) implements FromNode {}
 
     /// The connection has ended. The node may connect again before it counts as down.
     record SessionClosed(Id<Node> node, String session) implements ManagerEvent {}

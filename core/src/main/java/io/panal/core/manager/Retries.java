@@ -25,12 +25,14 @@ import java.util.stream.Stream;
 /// Trying all of them in each turn would make every request pay for them. All tasks of a revision have the same needs,
 /// so only the one with the highest id is checked. If a turn had no room to update all of them, that one is left over.
 final class Retries {
+    private final Turn turn;
     private final View view;
     private final Allocator allocator;
     private final NavigableSet<Id<Revision>> due = new TreeSet<>();
 
-    private Retries(View view, Allocator allocator) {
-        this.view = view;
+    private Retries(Turn turn, Allocator allocator) {
+        this.turn = turn;
+        this.view = turn.view();
         this.allocator = allocator;
     }
 
@@ -47,7 +49,7 @@ final class Retries {
         List<Stored<?>> changed = turn.draft().changes().stream()
                 .<Stored<?>>flatMap(change -> objectOf(change, before).stream())
                 .toList();
-        var retries = new Retries(view, allocator);
+        var retries = new Retries(turn, allocator);
         if (view.leases() != before.leases() || changed.stream().anyMatch(Network.class::isInstance)) {
             view.revisionsUnaddressed().forEach(retries::askForAddress);
         }
@@ -86,7 +88,9 @@ final class Retries {
     }
 
     private void askForAddress(Id<Revision> revision) {
-        if (view.lastUnaddressed(revision).filter(allocator::respondsOtherwise).isPresent()) {
+        if (view.lastUnaddressed(revision)
+                .filter(task -> turn.attends(task.serviceId()) && allocator.respondsOtherwise(task))
+                .isPresent()) {
             due.add(revision);
         }
     }
@@ -94,7 +98,7 @@ final class Retries {
     private void askAllNodes(Id<Revision> revision) {
         if (!due.contains(revision)
                 && view.lastUnplaced(revision)
-                        .filter(task -> Scheduler.respondsOtherwise(task, view))
+                        .filter(task -> turn.attends(task.serviceId()) && Scheduler.respondsOtherwise(task, view))
                         .isPresent()) {
             due.add(revision);
         }
@@ -103,8 +107,9 @@ final class Retries {
     private void ask(Collection<Node> nodes) {
         if (!nodes.isEmpty()) {
             view.revisionsUnplaced()
-                    .filter(revision -> Scheduler.fitsOn(nodes, view.revisions().require(revision), view))
-                    .forEach(due::add);
+                    .map(view.revisions()::require)
+                    .filter(revision -> turn.attends(revision.serviceId()) && Scheduler.fitsOn(nodes, revision, view))
+                    .forEach(revision -> due.add(revision.id()));
         }
     }
 }

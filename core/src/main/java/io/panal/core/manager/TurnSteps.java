@@ -61,6 +61,7 @@ final class TurnSteps {
         memory.members().record(turn);
         ClusterControl.endRotation(turn);
         volumes.reconcile(turn, dispatcher.unclaimed());
+        turn.worksForAll();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
         Allocator allocator = new Allocator(turn);
         allocator.networks();
@@ -71,10 +72,13 @@ final class TurnSteps {
             if (look.isEmpty()) {
                 break;
             }
-            asked.add(look.get().service());
-            Services.reconcile(look.get(), turn, agenda, memory.rollouts());
+            if (turn.attends(look.get().service())) {
+                asked.add(look.get().service());
+                Services.reconcile(look.get(), turn, agenda, memory.rollouts());
+            }
         }
         for (Id<Service> service : asked) {
+            turn.worksFor(new Turn.Suspect.OfService(service));
             Plan plan = allocator.service(service);
             turn.apply(plan);
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
@@ -83,6 +87,7 @@ final class TurnSteps {
         Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
         turn.retry(retried);
         allocator.tasks();
+        turn.worksForAll();
         allocator.nodes();
         allocator.departed();
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, agenda::askAgain));
@@ -90,6 +95,7 @@ final class TurnSteps {
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
         Scheduler.reconcile(turn, held, dispatcher.unclaimed());
+        turn.worksForAll();
         if (turn.isPostponed()) {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));

@@ -17,24 +17,30 @@ public enum Cure {
     COUNT_MEMORY("add cgroup_enable=memory to its command line"),
     COUNT_PROCESSES("use a kernel with the controller pids"),
     ADD_MEMORY("add memory or nodes"),
-    LIMIT_CONTAINER_MEMORY("add memory or nodes, or set a limit: `docker stop %2$s && docker update --memory %1$dm --memory-swap %1$dm %2$s && docker start %2$s`"),
+    LIMIT_CONTAINER_MEMORY(
+            "add memory or nodes, or set a limit: `docker stop %2$s && docker update --memory %1$dm --memory-swap %1$dm %2$s && docker start %2$s`"),
     LIMIT_SERVICE_MEMORY("add memory or nodes, or set a limit: `docker service update --limit-memory %dm %s`"),
-    LIMIT_CONTAINER_PROCESSES("set a limit: `docker stop %2$s && docker update --pids-limit %1$d %2$s && docker start %2$s`"),
+    LIMIT_CONTAINER_PROCESSES(
+            "set a limit: `docker stop %2$s && docker update --pids-limit %1$d %2$s && docker start %2$s`"),
     LIMIT_SERVICE_PROCESSES("set a limit: `docker service update --limit-pids %d %s`"),
     RESERVE_MEMORY("stop other programs of that host, or keep more back for them with reserved-memory in daemon.json"),
     STOP_PROGRAMS("stop other programs of that host"),
     RAISE_LIMIT("raise that limit, or make its program use less"),
     CHECK_NETWORK("some pass, so check the network between the hosts, and their load"),
-    OPEN_DATA_PATH("%s reaches %s, so open %d/udp between them in both directions; `panal network doctor` checks their kernels"),
+    OPEN_DATA_PATH(
+            "%s reaches %s, so open %d/udp between them in both directions; `panal network doctor` checks their kernels"),
     REPAIR_ROUTE("%s does not reach %s at all: repair the route or the firewalls between them"),
-    SET_MTU("only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"),
-    FORWARD_PORTS("forward %d/udp and %d/tcp of the gateway to it, and run there, with the token of its role: `docker swarm join --advertise-addr %s --token <token> <manager>:2377`. It stays the same node. Or put the hosts into one VPN"),
+    SET_MTU(
+            "only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"),
+    FORWARD_PORTS(
+            "forward %d/udp and %d/tcp of the gateway to it, and run there, with the token of its role: `docker swarm join --advertise-addr %s --token <token> <manager>:2377`. It stays the same node. Or put the hosts into one VPN"),
     FREE_PORT("stop the program that has that port"),
     FREE_AUDIT_DISK("free that disk before the daemon restarts; the lines wait in its memory"),
     REMOVE_CAUSE("remove that cause"),
     REMOVE_NETWORK_CAUSE("remove that cause; `panal network doctor` checks again"),
     REMOVE_PROXY_CAUSE("remove that cause; the node tries again by itself"),
-    CHECK_LOAD("check that host's load and disks; its log says where the daemon waits. `systemctl restart panal` there keeps the containers running"),
+    CHECK_LOAD(
+            "check that host's load and disks; its log says where the daemon waits. `systemctl restart panal` there keeps the containers running"),
     RESTART_DAEMON("on that node, run `systemctl restart panal`"),
     RESTORE_SHARE("bring its server back; `findmnt --nocanonicalize` on that node names it"),
     REPAIR_DISK("`dmesg` on that node says why; repair the file system"),

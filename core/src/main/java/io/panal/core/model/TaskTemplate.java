@@ -5,6 +5,7 @@ import io.panal.core.template.GoTemplate;
 import io.panal.core.template.Row;
 import io.panal.core.template.TemplateFailure;
 import io.panal.core.template.TemplateFunction;
+import io.panal.core.template.WorkBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,10 +38,20 @@ public final class TaskTemplate {
     /// As long as an id, so that a template may take a part of it.
     private static final String ANY_VALUE = "1".repeat(25);
 
+    /// For all templates of one task together, in characters.
+    private static final int WORK_OF_TASK = 2 << 20;
+
+    /// For a name that managers fill in for every task or slot.
+    private static final int WORK_OF_NAME = 64 << 10;
+
+    /// RFC 1035, 2.3.4.
+    private static final int HOSTNAME_CHARACTERS_MAX = 253;
+
     private static final String INDEX = "index .Service.Labels ";
 
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> labels;
+    private final WorkBudget budget;
 
     /// A task, as far as placeholders name it.
     ///
@@ -54,7 +65,7 @@ public final class TaskTemplate {
 
     /// @param labels the service's labels
     public TaskTemplate(Subject task, Map<String, String> labels, Id<Node> node, Node.Description description) {
-        this(labels);
+        this(labels, WORK_OF_TASK);
         values.put(".Service.ID", task.service().value());
         values.put(".Service.Name", task.serviceName());
         values.put(".Task.ID", task.task().value());
@@ -75,15 +86,23 @@ public final class TaskTemplate {
                 description);
     }
 
-    private TaskTemplate(Map<String, String> labels) {
+    private TaskTemplate(Map<String, String> labels, int work) {
+        budget = new WorkBudget(work);
         this.labels = labels;
         labels.forEach((name, value) -> values.put(".Service.Labels." + name, value));
     }
 
     /// For checks before there are tasks: knows the names of all placeholders, but not their values.
     public static TaskTemplate ofAny(Map<String, String> labels) {
-        var template = new TaskTemplate(labels);
+        var template = new TaskTemplate(labels, WORK_OF_TASK);
         OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE));
+        return template;
+    }
+
+    /// For budgets: each value is as long as the longest name of a task.
+    public static TaskTemplate ofLongest(Map<String, String> labels) {
+        var template = new TaskTemplate(labels, WORK_OF_TASK);
+        OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE.repeat(5)));
         return template;
     }
 
@@ -91,7 +110,7 @@ public final class TaskTemplate {
     ///
     /// @param slot below 1 if the slot has no lasting number
     static TaskTemplate ofSlot(Service service, int slot) {
-        var template = new TaskTemplate(service.spec().labels());
+        var template = new TaskTemplate(service.spec().labels(), WORK_OF_NAME);
         template.values.put(".Service.ID", service.id().value());
         template.values.put(".Service.Name", service.spec().name());
         if (slot > 0) {
@@ -102,9 +121,20 @@ public final class TaskTemplate {
 
     /// Takes all of Go's template language, with Swarm's function `join SEPARATOR TEXT...`.
     ///
-    /// @return empty if the template is invalid or has an unknown placeholder
+    /// @return empty if the template is invalid, has an unknown placeholder, or needs too much work together with
+    ///     those before it
     public Optional<String> expand(String text) {
-        return text.contains("{{") ? GoTemplate.bounded(text, FUNCTIONS, row("")) : Optional.of(text);
+        return expandWithin(text, budget);
+    }
+
+    /// As [#expand(String)], for a name that every node of a network gets; empty also if DNS could not have it.
+    public Optional<String> hostname(String text) {
+        return expandWithin(text, new WorkBudget(WORK_OF_NAME))
+                .filter(name -> name.length() <= HOSTNAME_CHARACTERS_MAX);
+    }
+
+    private Optional<String> expandWithin(String text, WorkBudget work) {
+        return text.contains("{{") ? GoTemplate.bounded(text, FUNCTIONS, row(""), work) : Optional.of(text);
     }
 
     /// The known placeholders below one, such as `.Node`.
@@ -143,8 +173,8 @@ public final class TaskTemplate {
     /// Takes only placeholders, without statements and functions.
     ///
     /// @param more returns values for other placeholders; receives the text between the braces
-    /// @return empty if a placeholder is unknown to both, or not closed
-    public Optional<String> expand(String text, Function<String, Optional<String>> more) {
+    /// @return empty if a placeholder is unknown to both, or not closed, or if the result exceeds `charactersMax`
+    public Optional<String> expand(String text, long charactersMax, Function<String, Optional<String>> more) {
         StringBuilder expanded = new StringBuilder(text.length());
         int at = 0;
         for (int open = text.indexOf("{{"); open >= 0; open = text.indexOf("{{", at)) {
@@ -153,7 +183,7 @@ public final class TaskTemplate {
                     text.substring(open + 2, Math.max(open + 2, close)).strip();
             Optional<String> value =
                     close < 0 ? Optional.empty() : value(placeholder).or(() -> more.apply(placeholder));
-            if (value.isEmpty()) {
+            if (value.isEmpty() || (long) expanded.length() + value.get().length() > charactersMax) {
                 return Optional.empty();
             }
             expanded.append(text, at, open).append(value.get());

@@ -27,6 +27,9 @@ public record VolumeUse(
         boolean isOfSlot,
         boolean isPinned,
         boolean mayFollow) {
+    /// Placeholders may add so many characters to a name or a label, which managers keep for each slot.
+    public static final int GROWTH_MAX = 512;
+
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
 
     public VolumeUse {
@@ -164,7 +167,7 @@ public record VolumeUse(
         boolean isPinned =
                 isMovable && (common.isEmpty() || hasOneTask(service.spec().mode()) || allowsWriters(labels));
         return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
-                .filter(VolumeUse::isName)
+                .filter(name -> name.length() <= mount.source().length() + GROWTH_MAX && isName(name))
                 .map(name -> new VolumeUse(
                         name,
                         filled(labels, service, hasSlots ? slot : 0),
@@ -181,8 +184,11 @@ public record VolumeUse(
         }
         TaskTemplate template = TaskTemplate.ofSlot(service, slot);
         Map<String, String> filled = new TreeMap<>(labels);
-        filled.replaceAll((name, value) ->
-                name.startsWith(Setting.PREFIX) ? value : template.expand(value).orElse(value));
+        filled.replaceAll((name, value) -> name.startsWith(Setting.PREFIX)
+                ? value
+                : template.expand(value)
+                        .filter(text -> text.length() <= value.length() + GROWTH_MAX)
+                        .orElse(value));
         return filled;
     }
 

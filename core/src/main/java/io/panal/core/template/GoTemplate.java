@@ -32,9 +32,11 @@ public final class GoTemplate {
     /// Renders a template that a client has sent, with limited time and memory. A missing key is an error.
     ///
     /// @return empty if the template is invalid, does not match the data, or needs too much
-    public static Optional<String> bounded(String text, Map<String, TemplateFunction> added, Row data) {
+    public static Optional<String> bounded(
+            String text, Map<String, TemplateFunction> added, Row data, WorkBudget budget) {
         try {
-            return Optional.of(parse(text, added).text(data, Run.Manner.STRICT));
+            budget.spend(text.length());
+            return Optional.of(parse(text, added).text(data, Run.Manner.STRICT, budget));
         } catch (TemplateFailure | IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
             // The JDK reports invalid escapes, invalid widths and missing arguments in these ways.
             return Optional.empty();
@@ -43,17 +45,17 @@ public final class GoTemplate {
 
     /// @throws TemplateFailure if the template does not match the data
     public String render(@Nullable Object data) {
-        return text(data, Run.Manner.PLAIN);
+        return text(data, Run.Manner.PLAIN, new WorkBudget(Long.MAX_VALUE));
     }
 
     /// The column headers. Functions that would change the text have no effect.
     public String renderHeader(Row headers) {
-        return text(headers, Run.Manner.HEADER);
+        return text(headers, Run.Manner.HEADER, new WorkBudget(Long.MAX_VALUE));
     }
 
-    private String text(@Nullable Object data, Run.Manner manner) {
+    private String text(@Nullable Object data, Run.Manner manner, WorkBudget budget) {
         try {
-            return new Run(definitions, added, data, manner).text(parts);
+            return new Run(definitions, added, data, manner, budget).text(parts);
         } catch (TemplateFailure unfit) {
             throw unfit.isUnreadable() ? unfit : unfit.in(text);
         }

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Avoid a switch over types here: the first one takes as long as the rest of a short command.
 final class Run {
-    /// The limit of work, in characters that are read or written.
-    private static final long MOST_WORK = 1 << 20;
 
     private static final long STEP = 32;
 
@@ -24,14 +22,14 @@ final class Run {
     private final Map<String, TemplateFunction> added;
     private final Manner manner;
     private Map<String, @Nullable Object> variables = new TreeMap<>();
-    private long spent;
+    private final WorkBudget budget;
     private int depth;
 
     enum Manner {
         PLAIN,
         /// For column headers: added functions leave their text as it is.
         HEADER,
-        /// Within [#MOST_WORK], and a missing key is an error.
+        /// Functions are paid for before they run, and a missing key is an error.
         STRICT
     }
 
@@ -39,7 +37,9 @@ final class Run {
             Map<String, List<TemplatePart>> definitions,
             Map<String, TemplateFunction> added,
             @Nullable Object data,
-            Manner manner) {
+            Manner manner,
+            WorkBudget budget) {
+        this.budget = budget;
         this.definitions = definitions;
         this.added = added;
         this.manner = manner;
@@ -47,10 +47,7 @@ final class Run {
     }
 
     private void spend(long work) {
-        spent += work;
-        if (manner == Manner.STRICT && spent > MOST_WORK) {
-            throw TemplateFailure.unfit("the template needs too much work");
-        }
+        budget.spend(work);
     }
 
     @Nullable
@@ -117,7 +114,7 @@ final class Run {
     End range(TemplatePart.Range range, @Nullable Object dot) {
         Object over = valueOnly(range.over(), dot);
         long steps = over instanceof Long count ? count : over instanceof Map<?, ?> map ? map.size() : 0;
-        spend(Math.clamp(steps, 0, MOST_WORK) * STEP);
+        spend(Math.clamp(steps, 0, Integer.MAX_VALUE) * STEP);
         boolean any = false;
         for (Map.Entry<Object, @Nullable Object> entry : entries(over).entrySet()) {
             any = true;

@@ -49,7 +49,8 @@ class FileTemplateTest {
                 new Node.TlsInfo("", "", ""),
                 List.of());
         var template = new FileTemplate(order.template(new Id<>("n1"), here), container, FILES);
-        return new String(Base64.getDecoder().decode(template.filled(coded(text))), StandardCharsets.UTF_8);
+        return new String(
+                Base64.getDecoder().decode(template.filled(coded(text), 1000).orElseThrow()), StandardCharsets.UTF_8);
     }
 
     @Test

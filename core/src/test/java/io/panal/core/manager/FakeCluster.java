@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
@@ -45,6 +46,10 @@ final class FakeCluster {
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     Manager manager = new Manager();
     View view = View.EMPTY;
+    Map<Id<Service>, String> setAside = Map.of();
+    Consumer<Quarantine.Fault> survived = fault -> {
+        throw new AssertionError(fault.subject(), fault.cause());
+    };
     final SortedMap<Id<Node>, FakeNode> nodes = new TreeMap<>();
     final List<Batch> log = new ArrayList<>();
     final List<ManagerEffect> effects = new ArrayList<>();
@@ -241,6 +246,8 @@ final class FakeCluster {
                                         assign.assignments().generation()));
                             }
                         });
+            case ManagerEffect.Survived(var fault) -> survived.accept(fault);
+            case ManagerEffect.SetAside(var services) -> setAside = services;
             case ManagerEffect.EndSession _, ManagerEffect.Measured _, ManagerEffect.OfMembers _ -> {}
         }
     }

@@ -2,6 +2,7 @@ package io.panal.node.manager;
 
 import io.panal.consensus.actor.ActorLoop;
 import io.panal.consensus.link.NodeSession;
+import io.panal.core.Actor;
 import io.panal.core.agent.Downward;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
@@ -11,6 +12,8 @@ import io.panal.core.sharing.Sharing;
 import io.panal.core.sharing.SharingEffect;
 import io.panal.core.sharing.SharingEvent;
 import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,13 +30,36 @@ final class SharingRuntime implements AutoCloseable {
         this.state = state;
         this.sessions = sessions;
         this.loop = new ActorLoop<>(
-                        "sharing", new Sharing(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
+                        "sharing", new Guarded(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
                 .start();
         this.unwatch = state.watch((before, _, after) -> {
             if (!keeper(before).equals(keeper(after))) {
                 loop.tell(new SharingEvent.Woken(after));
             }
         });
+    }
+
+    /// Ends the session of a node whose message causes an exception.
+    private final class Guarded implements Actor<SharingEvent, SharingEffect> {
+        private final Sharing sharing = new Sharing();
+
+        @Override
+        public List<SharingEffect> on(SharingEvent event, Instant now) {
+            try {
+                return sharing.on(event, now);
+            } catch (RuntimeException failure) {
+                if (!(event instanceof SharingEvent.Said said)) {
+                    throw failure;
+                }
+                sessions.apply(said.session()).ifPresent(node -> node.close("the leader has failed: " + failure));
+                return sharing.on(new SharingEvent.Left(said.node(), said.session(), said.view()), now);
+            }
+        }
+
+        @Override
+        public Optional<Instant> wakeAt() {
+            return sharing.wakeAt();
+        }
     }
 
     private static Optional<Id<Node>> keeper(View view) {

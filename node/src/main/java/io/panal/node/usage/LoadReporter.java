@@ -18,6 +18,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Settings;
 import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.TcpCounters;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.proxy.haproxy.RequestCounter;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class LoadReporter implements AutoCloseable {
         LoadReport last = LoadReport.NONE;
         try {
             while (true) {
-                if (desired.isNothing() && last.equals(LoadReport.NONE)) {
+                if (desired.isNothing() && last.isIdle()) {
                     asked.acquire();
                 } else {
                     boolean _ = asked.tryAcquire(desired.period().toNanos(), TimeUnit.NANOSECONDS);
@@ -108,7 +109,7 @@ public final class LoadReporter implements AutoCloseable {
                     last = new LoadReport(
                             requests.count(desired.counted()),
                             millicores(desired.targets()),
-                            withAnonymousFiles(desired.counted()));
+                            withAnonymousFiles(desired.counted()), Optional.of(connections(desired.counted())));
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.
@@ -128,6 +129,18 @@ public final class LoadReporter implements AutoCloseable {
                 .map(Id::value)
                 .distinct()
                 .toList();
+    }
+
+    private Map<String, Integer> connections(Set<Id<Service>> counted) {
+        Map<String, Integer> sums = new HashMap<>();
+        for (Container container : containers.list()) {
+            Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
+            if (service.filter(counted::contains).isPresent() && container.state() instanceof ContainerState.Running running) {
+                int count = TcpCounters.established(running.pid()).orElse(Integer.MAX_VALUE);
+                sums.merge(service.get().value(), count, (one, other) -> Math.clamp((long) one + other, 0, Integer.MAX_VALUE));
+            }
+        }
+        return sums;
     }
 
     private Map<String, Integer> millicores(Map<Id<Service>, Double> targets) {

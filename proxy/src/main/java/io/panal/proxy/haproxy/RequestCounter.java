@@ -86,7 +86,7 @@ public final class RequestCounter {
         waiting.forEach((target, queue) -> counts.merge(Sites.service(target), queue.count(), Integer::sum));
         List<Layout.Backend> backends = layout.backends();
         List<Integer> numbers = IntStream.range(0, backends.size())
-                .filter(number -> !backends.get(number).servers().isEmpty()
+                .filter(number -> !backends.get(number).servers().isEmpty() && !backends.get(number).target().isEmpty()
                         && awake.contains(new Id<Service>(
                                 Sites.service(backends.get(number).target()))))
                 .boxed()
@@ -102,6 +102,8 @@ public final class RequestCounter {
             }
         }
         totals = next;
+        // A request may still wait at a backend that has just been freed.
+        counts.remove("");
         return counts;
     }
 

@@ -99,6 +99,9 @@ public final class Allocator {
         // Services and networks stay the same meanwhile; only addresses need the latest view.
         View view = turn.view();
         for (Task task : turn.waiting()) {
+            if (!turn.attends(task.serviceId())) {
+                continue;
+            }
             if (task.status().state() == TaskState.NEW && turn.takes(task)) {
                 Task next = addressed(task, view);
                 if (isOther(next, task)) {

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.agent.FileTemplate;
+import io.panal.core.expansion.ExpansionBudget;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.turn.Limits;
@@ -28,6 +29,7 @@ final class ServiceChecks {
                 .or(() -> ExtensionChecks.refusal(spec, view).map(Responses::invalid))
                 .or(() -> placement(spec.taskTemplate()))
                 .or(() -> networks(spec, view))
+                .or(() -> ExpansionBudget.refusal(spec, view).map(Responses::invalid))
                 .or(() -> files(spec, view));
     }
 

@@ -11,6 +11,7 @@ import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.endpoints.Touched;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -62,7 +63,8 @@ public final class Dispatcher {
     private final Inbox inbox = new Inbox();
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
     private final List<ManagerEffect> partings = new ArrayList<>();
-    private final Endpoints endpoints = new Endpoints();
+    private final Quarantine quarantine = new Quarantine();
+    private final Endpoints endpoints = new Endpoints(quarantine);
     private Instant watched;
     private Instant resumed;
     private Instant lastArrival = Instant.EPOCH;
@@ -198,6 +200,26 @@ public final class Dispatcher {
         return unclaimed;
     }
 
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
+    /// Ends the session of a node whose message or orders have caused an exception. Its next one begins anew.
+    public void blame(Id<Node> node, Throwable failure) {
+        quarantine.note("node=" + node, failure);
+        inbox.drop(node);
+        part(node, "the leader has failed on this node's data; its log says why");
+    }
+
+    /// Blames all nodes whose reports the failed turn has taken.
+    ///
+    /// @return whether there were any
+    public boolean blameTaken(Throwable failure) {
+        NavigableSet<Id<Node>> speakers = inbox.refuseTaken();
+        speakers.forEach(node -> blame(node, failure));
+        return !speakers.isEmpty();
+    }
+
     private void part(Id<Node> node, String reason) {
         Optional.ofNullable(sessions.remove(node))
                 .map(session -> new ManagerEffect.EndSession(node, session.name(), reason))
@@ -217,6 +239,7 @@ public final class Dispatcher {
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
         inbox.reconcile(turn);
+        turn.worksForAll();
         if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {
             lastHeard
                     .keySet()
@@ -397,11 +420,16 @@ public final class Dispatcher {
             return effects;
         }
         Departures departures = new Departures(view, endpoints, sessions, limits);
-        Orders.Common common = Orders.Common.of(view);
+        Orders.Common common = Orders.Common.of(view, quarantine);
         for (Id<Node> id : queue.take(now)) {
             AgentSession session = sessions.get(id);
             if (session != null) {
-                orders(id, session, departures, new Moment(now, jumps), common).ifPresent(effects::add);
+                try {
+                    orders(id, session, departures, new Moment(now, jumps), common)
+                            .ifPresent(effects::add);
+                } catch (RuntimeException | StackOverflowError failure) {
+                    blame(id, failure);
+                }
                 queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(AgentSession::dueAt));
             }
         }

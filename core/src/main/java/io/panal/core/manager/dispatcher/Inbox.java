@@ -6,7 +6,10 @@ import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeNews;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Revision;
@@ -27,6 +30,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Reports from nodes that are not in the state yet. Nodes send each report only once, so the inbox keeps it until
 /// it is committed.
@@ -79,10 +83,12 @@ final class Inbox {
         while (!arrivals.isEmpty() && !turn.isFull()) {
             SessionOpened arrival = arrivals.pollFirstEntry().getValue();
             arrivalsTaken.add(arrival);
+            turn.worksFor(new Turn.Suspect.OfNode(arrival.node()));
             register(arrival, turn);
         }
         while (!volumes.isEmpty() && !turn.isFull()) {
             var latest = volumes.firstEntry();
+            turn.worksFor(new Turn.Suspect.OfNode(latest.getKey()));
             if (VolumeNews.apply(latest.getKey(), latest.getValue(), turn)) {
                 volumes.remove(latest.getKey());
             }
@@ -90,11 +96,13 @@ final class Inbox {
         }
         var seen = new Seen(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
-            Reported heard = reports.remove();
+            Reported heard = reports.element();
+            turn.worksFor(new Turn.Suspect.OfNode(heard.node()));
             int taken = 0;
             while (taken < heard.reports().size() && !turn.isFull()) {
                 see(heard.node(), heard.reports().get(taken++), seen, turn);
             }
+            reports.remove();
             reportsTaken.add(part(heard, 0, taken));
             waiting -= weight(reportsTaken.getLast());
             if (taken < heard.reports().size()) {
@@ -125,12 +133,13 @@ final class Inbox {
         forgetTaken();
     }
 
-    /// Drops the last turn's reports, which are too large for an entry of the log.
+    /// Drops the last turn's reports, which cannot be stored.
     ///
     /// @return the nodes that sent them
     NavigableSet<Id<Node>> refuseTaken() {
         NavigableSet<Id<Node>> speakers = new TreeSet<>();
         arrivalsTaken.forEach(arrival -> speakers.add(arrival.node()));
+        speakers.addAll(volumesTaken.keySet());
         reportsTaken.forEach(heard -> speakers.add(heard.node()));
         forgetTaken();
         return speakers;
@@ -150,14 +159,39 @@ final class Inbox {
         return most.map(Map.Entry::getKey);
     }
 
+    /// Drops all that waits of a node.
+    void drop(Id<Node> node) {
+        arrivals.remove(node);
+        volumes.remove(node);
+        reports.removeIf(heard -> heard.node().equals(node));
+        waiting = reports.stream().mapToInt(Inbox::weight).sum();
+    }
+
     private static void register(SessionOpened arrival, Turn turn) {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
-            Node registered =
-                    node.registered(arrival.description(), arrival.address()).reported(arrival.report());
+            Node registered = node.registered(arrival.description(), arrival.address())
+                    .reported(arrival.report()
+                            .map(report -> node.actsAsManager() ? report : vetted(report, node, turn.view())));
             if (!registered.equals(node)) {
                 turn.put(registered);
             }
         });
+    }
+
+    /// An administrator runs what `panal doctor` prints, so a worker writes neither its cures nor commands.
+    private static Membership.Report vetted(Membership.Report report, Node node, View view) {
+        Predicate<String> isHosted = name -> view.serviceNamed(name).stream()
+                .anyMatch(service -> view.tasksOn(node.id()).stream()
+                        .anyMatch(task -> task.serviceId().equals(service.id())));
+        return report.withConditions(report.conditions().stream()
+                .map(said -> new Condition(
+                        said.kind(),
+                        said.subject(),
+                        said.severity(),
+                        said.since(),
+                        said.cause().replace('`', '"'),
+                        Cure.vetted(said.cure(), isHosted)))
+                .toList());
     }
 
     /// The tasks after the reports so far. Asking the draft after each report would store each task by itself.

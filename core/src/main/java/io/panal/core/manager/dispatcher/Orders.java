@@ -2,8 +2,10 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
+import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Membership;
@@ -46,8 +48,9 @@ final class Orders {
             List<String> managers,
             Duration heartbeat,
             Assignments.Trust trust,
-            long generation) {
-        static Common of(View view) {
+            long generation,
+            Quarantine quarantine) {
+        static Common of(View view, Quarantine quarantine) {
             return new Common(
                     view,
                     new Preparation(view),
@@ -60,7 +63,8 @@ final class Orders {
                             .flatMap(node -> node.membership().member().stream())
                             .mapToLong(Membership.LogId::generation)
                             .max()
-                            .orElse(0));
+                            .orElse(0),
+                    quarantine);
         }
     }
 
@@ -85,7 +89,12 @@ final class Orders {
                 authority.caCertificate(), authority.desired().certIssuerPublicKey());
     }
 
-    static Assignment assignment(Task task, TaskState desired, Common common) {
+    /// Empty if it cannot be computed; the task's service is then set aside.
+    static Optional<Assignment> assignment(Task task, TaskState desired, Common common) {
+        return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computed(task, desired, common)));
+    }
+
+    private static Assignment computed(Task task, TaskState desired, Common common) {
         View view = common.view();
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());

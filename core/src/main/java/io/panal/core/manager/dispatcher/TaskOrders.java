@@ -87,9 +87,12 @@ final class TaskOrders {
                 attached.put(task.id(), task.networksAttachments());
             }
             boolean stays = isLeaving(task, view) && leave(task, kept.apply(task), now);
-            Assignment next = Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), common);
-            if (!contains(next)) {
-                put.add(next);
+            Optional<Assignment> next =
+                    Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), common);
+            // A task whose order cannot be computed keeps its previous one, and so keeps running.
+            next.filter(order -> !contains(order)).ifPresent(put::add);
+            if (next.isEmpty() && !task.isDesired()) {
+                gone.add(task.id());
             }
         }
         networks.clear();

@@ -147,7 +147,7 @@ final class VolumeOrders {
         return byRank.values().stream()
                 .limit(1)
                 .flatMap(List::stream)
-                .map(task -> Orders.assignment(task, TaskState.RUNNING, common))
+                .flatMap(task -> Orders.assignment(task, TaskState.RUNNING, common).stream())
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.panal.core.manager.endpoints;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Overlay;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
@@ -29,6 +30,12 @@ public final class Endpoints {
 
     /// The same object for all nodes too.
     private Optional<NetworkOrders.Https> https = Optional.empty();
+
+    private final Quarantine quarantine;
+
+    public Endpoints(Quarantine quarantine) {
+        this.quarantine = quarantine;
+    }
 
     /// Follows a change of the state.
     ///
@@ -101,7 +108,7 @@ public final class Endpoints {
     }
 
     private Mesh mesh(Network network, View view) {
-        return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view));
+        return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view, quarantine));
     }
 
     /// @param ofTasks the networks of the node's tasks that have not ended

@@ -9,6 +9,7 @@ import io.panal.core.agent.NetworkOrders.Peer;
 import io.panal.core.agent.Pages;
 import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
@@ -63,6 +64,7 @@ final class Mesh {
     private final Network network;
     private final Network unsealed;
     private final int mtu;
+    private final Quarantine quarantine;
     private final Map<Id<?>, Member> members = new LinkedHashMap<>();
 
     /// How many members each node has.
@@ -93,7 +95,8 @@ final class Mesh {
         }
     }
 
-    Mesh(Network network, View view) {
+    Mesh(Network network, View view, Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.network = network;
         this.unsealed = network.unsealed();
         String text = network.spec().options().getOrDefault(MTU_OPTION, "");
@@ -159,13 +162,19 @@ final class Mesh {
         Set<Id<Service>> concerned = new LinkedHashSet<>(touched.services());
         touched.nodes().forEach(id -> next.put(id, view.nodes().find(id).flatMap(this::member)));
         touched.guests().forEach(id -> next.put(id, view.guests().find(id).flatMap(guest -> member(guest, view))));
-        touched.tasks().forEach(id -> next.put(id, follow(id, view, concerned)));
+        touched.tasks()
+                .forEach(id -> next.put(
+                        id,
+                        view.tasks()
+                                .find(id)
+                                .map(task -> quarantine.attempt(task.serviceId(), () -> follow(id, view, concerned)))
+                                .orElseGet(() -> follow(id, view, concerned))));
         Pages<Place> previousPlaces = places;
         Pages<Balanced> previousServices = services;
         List<Named> previousNamed = named;
         List<Id<Node>> moved = replace(next);
         NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
-        concerned.forEach(id -> balanced.put(id.value(), balanced(id, view)));
+        concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> balanced(id, view))));
         services = services.with(balanced);
         named = touched.guests().isEmpty() && !hasStartingChanged ? named : named(view);
         hasStartingChanged = false;
@@ -387,7 +396,7 @@ final class Mesh {
                 .map(ContainerSpec::hostname)
                 .filter(name -> !name.isEmpty())
                 .flatMap(name -> node.flatMap(at -> at.description()
-                        .flatMap(description -> new TaskTemplate(service, task, at.id(), description).expand(name))));
+                        .flatMap(description -> new TaskTemplate(service, task, at.id(), description).hostname(name))));
     }
 
     private Optional<Task.Attachment> attachment(List<Task.Attachment> all) {

@@ -48,6 +48,9 @@ public final class Dependencies {
         Preparation preparation = new Preparation(view);
         NavigableMap<Task.Origin, Optional<String>> reasons = new TreeMap<>(BY_RUN);
         for (Task task : turn.waiting()) {
+            if (!turn.attends(task.serviceId())) {
+                continue;
+            }
             Optional<String> reason = task.status().state() != TaskState.PENDING
                     ? Optional.empty()
                     : reasons.computeIfAbsent(

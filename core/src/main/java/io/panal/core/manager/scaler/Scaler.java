@@ -91,6 +91,7 @@ public final class Scaler {
         }
         tickAt = turn.now().plus(TICK);
         tick(view, turn);
+        turn.worksForAll();
         return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
     }
 
@@ -119,11 +120,14 @@ public final class Scaler {
                         latest.report().requests().keySet().stream(), latest.report().millicores().keySet().stream()))
                 .flatMap(service -> Stream.ofNullable(windows.get(new Id<Service>(service))))
                 .forEach(window -> window.interrupted(turn.now()));
-        Map<String, Double> requests = sums(LoadReport::requests);
-        Map<String, Double> millicores = sums(LoadReport::millicores);
+        Map<String, Map<Id<Node>, Integer>> requests = byService(LoadReport::requests);
+        Map<String, Map<Id<Node>, Integer>> millicores = byService(LoadReport::millicores);
         Optional<String> silentProxy = silent(
                 view.ingress().stream().flatMap(ingress -> view.nodesIn(ingress.id()).stream()), view, turn.now());
         for (Service service : view.servicesScaling()) {
+            if (!turn.attends(service.id())) {
+                continue;
+            }
             LoadWindow window = windows.computeIfAbsent(
                     service.id(),
                     _ -> new LoadWindow(service.spec().scalePolicy().orElseThrow(), turn.now()));
@@ -135,8 +139,8 @@ public final class Scaler {
             Optional<String> hold = unsettled.or(() ->
                     window.policy().countsRequests() ? silentProxy : silent(hosts(service, view), view, turn.now()));
             double load = switch (window.policy().measure()) {
-                case REQUESTS -> requests.getOrDefault(service.id().value(), 0.0);
-                case CPU -> millicores.getOrDefault(service.id().value(), 0.0) / 1000;
+                case REQUESTS -> requests(requests.getOrDefault(service.id().value(), Map.of()), service, view);
+                case CPU -> cores(millicores.getOrDefault(service.id().value(), Map.of()), service, view);
             };
             Demand demand = window.add(load, hold.isEmpty(), turn.now());
             follow(service, window, demand, turn);
@@ -152,12 +156,47 @@ public final class Scaler {
         }
     }
 
-    private Map<String, Double> sums(Function<LoadReport, Map<String, Integer>> measure) {
-        Map<String, Double> sums = new LinkedHashMap<>();
-        heard.values()
-                .forEach(latest -> measure.apply(latest.report())
-                        .forEach((service, load) -> sums.merge(service, (double) load, Double::sum)));
-        return sums;
+    private Map<String, Map<Id<Node>, Integer>> byService(Function<LoadReport, Map<String, Integer>> measure) {
+        Map<String, Map<Id<Node>, Integer>> loads = new LinkedHashMap<>();
+        heard.forEach((node, latest) -> measure.apply(latest.report())
+                .forEach((service, load) -> loads.computeIfAbsent(service, _ -> new LinkedHashMap<>())
+                        .put(node, load)));
+        return loads;
+    }
+
+    /// Only managers, and workers that run the service, are believed.
+    private static double cores(Map<Id<Node>, Integer> millicores, Service service, View view) {
+        return believed(millicores, service, view) / 1000;
+    }
+
+    /// Any node's proxy may get all requests. Other workers count as far as the tasks have connections.
+    private double requests(Map<Id<Node>, Integer> open, Service service, View view) {
+        double all = open.values().stream().mapToDouble(Integer::doubleValue).sum();
+        double believed = believed(open, service, view);
+        if (believed == all) {
+            return all;
+        }
+        double connections = hosts(service, view)
+                .map(Node::id)
+                .distinct()
+                .flatMap(node -> Stream.ofNullable(heard.get(node)))
+                .mapToDouble(
+                        latest -> latest.report().connectionsOf(service.id().value()))
+                .sum();
+        return Math.clamp(Math.max(1, connections), believed, all);
+    }
+
+    private static double believed(Map<Id<Node>, Integer> loads, Service service, View view) {
+        if (loads.isEmpty()) {
+            return 0;
+        }
+        Stream<Id<Node>> hosts = view.tasksOf(service.id()).stream()
+                .filter(task -> !task.isEnded())
+                .flatMap(task -> task.nodeId().stream());
+        return Stream.concat(view.managers().stream().map(Node::id), hosts)
+                .distinct()
+                .mapToDouble(node -> loads.getOrDefault(node, 0))
+                .sum();
     }
 
     /// A service that cannot start stays awake, because asleep it would look healthy.

@@ -40,6 +40,9 @@ public final class Scheduler {
     public static void reconcile(Turn turn, NavigableSet<Id<Task>> held, UnclaimedVolumes unclaimed) {
         NavigableMap<Id<Revision>, List<Task>> waiting = new TreeMap<>();
         for (Task task : turn.waiting()) {
+            if (!turn.attends(task.serviceId())) {
+                continue;
+            }
             if (task.status().state() == TaskState.PENDING && !held.contains(task.id()) && turn.takes(task)) {
                 waiting.computeIfAbsent(task.origin().revision(), _ -> new ArrayList<>())
                         .add(task);
@@ -68,6 +71,7 @@ public final class Scheduler {
 
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
+            turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
             Need need = Need.of(turn.view().revisions().require(group.getKey()));
             group.getValue().stream().filter(task -> task.nodeId().isPresent()).forEach(task -> confirm(task, need));
             List<Task> homeless = group.getValue().stream()

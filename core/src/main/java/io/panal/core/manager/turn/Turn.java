@@ -1,7 +1,9 @@
 package io.panal.core.manager.turn;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.store.Change;
@@ -11,6 +13,7 @@ import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /// One turn of the leader: all steps share its time and its draft of the next state.
 public final class Turn {
@@ -22,7 +25,24 @@ public final class Turn {
     private boolean postponed;
     private Collection<Id<Revision>> retried = List.of();
 
+    private final Quarantine quarantine;
+    private Optional<Suspect> suspect = Optional.empty();
+
+    /// Whose input the turn works on, and who is therefore blamed if it fails.
+    public sealed interface Suspect {
+        record OfService(Id<Service> id) implements Suspect {}
+
+        record OfNode(Id<Node> id) implements Suspect {}
+
+        record OfRequest(long number) implements Suspect {}
+    }
+
     public Turn(View base, Moment moment, Names names, Limits limits) {
+        this(base, moment, names, limits, new Quarantine());
+    }
+
+    public Turn(View base, Moment moment, Names names, Limits limits, Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.draft = new Draft(base, moment.now());
         this.moment = moment;
         this.names = names;
@@ -42,6 +62,25 @@ public final class Turn {
     /// The tasks for which this turn seeks addresses and nodes, in the order of their ids.
     public Collection<Task> waiting() {
         return view().tasksWaiting(retried);
+    }
+
+    /// Each step asks this before it works for a service, and passes over one that is set aside.
+    public boolean attends(Id<Service> service) {
+        boolean isAttended = !quarantine.contains(service);
+        suspect = isAttended ? Optional.of(new Suspect.OfService(service)) : Optional.empty();
+        return isAttended;
+    }
+
+    public void worksFor(Suspect next) {
+        suspect = Optional.of(next);
+    }
+
+    public void worksForAll() {
+        suspect = Optional.empty();
+    }
+
+    public Optional<Suspect> suspect() {
+        return suspect;
     }
 
     public Draft draft() {

@@ -39,6 +39,9 @@ public final class VolumeHolds {
         List<Id<Task>> held = new ArrayList<>();
         Map<Id<Service>, Instant> ends = new TreeMap<>();
         for (Task task : turn.waiting()) {
+            if (!turn.attends(task.serviceId())) {
+                continue;
+            }
             if (task.status().state() != TaskState.PENDING
                     || view.mounts().bySlot(task.serviceId()).isEmpty()) {
                 continue;

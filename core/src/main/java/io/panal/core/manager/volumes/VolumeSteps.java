@@ -59,7 +59,11 @@ public final class VolumeSteps {
             }
         }
         while (!open.isEmpty() && !turn.isFull()) {
-            examine(open.removeFirst(), turn, unclaimed);
+            String name = open.removeFirst();
+            turn.worksForAll();
+            if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
+                examine(name, turn, unclaimed);
+            }
         }
     }
 
@@ -94,7 +98,7 @@ public final class VolumeSteps {
     public void pinRunning(Turn turn, UnclaimedVolumes unclaimed) {
         if (turn.view().volumesMounted().findAny().isPresent()) {
             for (Change change : turn.draft().changes()) {
-                if (change instanceof Change.Put(Service service)) {
+                if (change instanceof Change.Put(Service service) && turn.attends(service.id())) {
                     turn.view().mounts().namesOf(service.id()).distinct().forEach(name -> pin(name, turn, unclaimed));
                 }
             }

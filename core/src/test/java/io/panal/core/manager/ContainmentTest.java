@@ -1,0 +1,222 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.agent.LoadReport;
+import io.panal.core.agent.Upward;
+import io.panal.core.api.ServiceRules;
+import io.panal.core.codec.Codec;
+import io.panal.core.expansion.ExpansionBudget;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.turn.Quarantine;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Config;
+import io.panal.core.model.Cure;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What one service, one request or one worker brings does not stop the leader.
+class ContainmentTest {
+    private static final Id<Node> WORKER = new Id<>("node2");
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+    private final List<Quarantine.Fault> faults = new ArrayList<>();
+
+    @BeforeEach
+    void createConfigs() {
+        config("large", "x".repeat(500_000), "");
+        config("once", "{{config \"large\"}}", "golang");
+        config("often", "{{config \"large\"}}".repeat(600), "golang");
+    }
+
+    private static <T> T read(String json, Class<T> type) {
+        return Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
+    }
+
+    private void config(String name, String text, String driver) {
+        String data = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        String json = "{'Name': '%s', 'Data': '%s', 'Templating': {'Name': '%s'}}".formatted(name, data, driver);
+        cluster.ask(new Command.CreateConfig(new Id<>(name), read(json, Config.ConfigSpec.class)));
+    }
+
+    private static ServiceSpec spec(String name, int replicas, String task) {
+        return read(
+                "{'Name': '%s', 'Mode': {'Replicated': {'Replicas': %d}}, 'TaskTemplate': {%s}}"
+                        .formatted(name, replicas, task),
+                ServiceSpec.class);
+    }
+
+    private static String inserting(String template) {
+        String file = "{'ConfigID': '%1$s', 'ConfigName': '%1$s', 'File': {'Name': '%1$s'}}";
+        return "'ContainerSpec': {'Image': 'web:1', 'Configs': [%s, %s]}"
+                .formatted(file.formatted("large"), file.formatted(template));
+    }
+
+    private List<Problem> problems() {
+        return Problems.of(
+                new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO, cluster.setAside));
+    }
+
+    @Test
+    void templatesHaveABudgetForATaskForTheReplicasAndForTheSwarm() {
+        assertThat(cluster.tryCreate(spec("a", 1, inserting("often"))).toString())
+                .contains("more than 4 MiB");
+        assertThat(cluster.tryCreate(spec("a", 100, inserting("once"))).toString())
+                .contains("more than 48 MiB");
+        Id<Service> first = cluster.create(spec("a", 2, inserting("once")));
+
+        assertThat(cluster.update(first, spec("a", 100, inserting("once")))).isInstanceOf(Response.Refused.class);
+        assertThat(ExpansionBudget.refusal(spec("a", 75, inserting("once")), cluster.view))
+                .isEmpty();
+        assertThat(ExpansionBudget.refusal(spec("b", 75, inserting("once")), cluster.view))
+                .isPresent();
+        assertThat(ExpansionBudget.excessOfStack(spec("b", 13, inserting("once")), "shop", cluster.view))
+                .isPresent();
+    }
+
+    @Test
+    void aHostNameAndAllVariablesTogetherHaveABudget() {
+        String wide = "{{printf `%60000s` `x`}}";
+        String many = String.join("','", Collections.nCopies(100, "A=" + wide));
+
+        assertThat(Stream.of(
+                                "'Hostname': '%s'".formatted(wide),
+                                "'Env': ['%s']".formatted(many),
+                                "'Env': ['A=%s']".formatted(wide))
+                        .map(field -> ServiceRules.refusal(
+                                        spec("a", 1, "'ContainerSpec': {'Image': 'web', %s}".formatted(field)))
+                                .isPresent()))
+                .containsExactly(true, true, false);
+    }
+
+    static List<String> unbearable() {
+        return List.of(
+                inserting("often"), "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
+    }
+
+    /// The first fails in the nodes' orders, the second in the scheduler.
+    @ParameterizedTest
+    @MethodSource("unbearable")
+    void aStoredServiceOnWhichTheLeaderFailsIsSetAsideAndCanBeRemoved(String task) {
+        cluster.survived = faults::add;
+        ServiceSpec spec = spec("bad", 2, task);
+        Service bad = Service.created(new Id<>("bad"), spec, new Id<>("first"), cluster.now);
+        var revision = new Revision(bad.revision(), Meta.UNSTAMPED, bad.id(), spec.taskTemplate(), List.of(), "");
+        cluster.view = cluster.settle()
+                .view
+                .after(new Batch(cluster.now, List.of(new Change.Put(revision), new Change.Put(bad))));
+        cluster.lead();
+        cluster.changeLeader();
+
+        Id<Service> good = cluster.create(FakeCluster.replicated("good", 3, "web:1"));
+        cluster.advance(Duration.ofSeconds(150));
+
+        assertThat(cluster.running(good)).hasSize(3);
+        assertThat(problems()).extracting(Problem::cause).anyMatch(cause -> cause.contains("bad is set aside"));
+        assertThat(faults)
+                .extracting(Quarantine.Fault::subject)
+                .containsOnly("service=bad")
+                .hasSizeLessThan(6);
+
+        assertThat(cluster.ask(new Command.RemoveService(bad.id()))).isInstanceOf(Response.Done.class);
+        cluster.advance(Duration.ofSeconds(10));
+        assertThat(cluster.view.tasksOf(bad.id())).isEmpty();
+        assertThat(cluster.setAside).isEmpty();
+    }
+
+    @Test
+    void aRequestOnWhichTheLeaderFailsIsRefusedAndThoseOfItsTurnAreNot() {
+        cluster.survived = faults::add;
+
+        List<Response> responses = cluster.askAtOnce(List.of(
+                cluster.creating(FakeCluster.replicated("a", 1, "web:1")),
+                cluster.creating(FakeCluster.replicated("b", 1, "web:1")),
+                cluster.creating(read("{'Name': 'without-a-task'}", ServiceSpec.class)),
+                cluster.creating(FakeCluster.replicated("c", 1, "web:1"))));
+
+        assertThat(responses).extracting(Response.Done.class::isInstance).containsExactly(true, true, false, true);
+        assertThat(cluster.view.services().all()).hasSize(3);
+    }
+
+    @Test
+    void aLoadWithoutAServiceCannotBeRead() {
+        assertThatThrownBy(() -> read("{'OfLoad': {'Report': {'Requests': {'': 1}}}}", Upward.class))
+                .isInstanceOf(Codec.Malformed.class);
+    }
+
+    /// One fails when it arrives, the other in the turn.
+    @Test
+    void anExceptionOverAMessageEndsOnlyItsSession() {
+        cluster.survived = faults::add;
+        cluster.hear(new ManagerEvent.LoadReported(WORKER, cluster.nodes.get(WORKER).session, null));
+        cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", null, "10.0.0.2"));
+
+        assertThat(cluster.effects)
+                .filteredOn(ManagerEffect.EndSession.class::isInstance)
+                .extracting("node")
+                .containsExactly(WORKER, WORKER);
+        assertThat(cluster.tryCreate(FakeCluster.replicated("a", 1, "web:1"))).isInstanceOf(Response.Done.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            run `echo marker` on a manager                                             | false
+            unless a backup is copying its volume, run on that node: `docker unpause a; echo marker` | false
+            set a limit: `docker service update --limit-pids 1 elsewhere`               | false
+            unless a backup is copying its volume, run on that node: `docker unpause web.1.x` | true
+            """)
+    void aWorkerChoosesAmongTheLeadersCures(String cure, boolean isShown) {
+        Condition said = Condition.warning(Condition.Kind.RUNTIME, "run `echo marker`", cure);
+        var report = new Membership.Report("host", Optional.empty(), Optional.empty(), "", "", List.of(said));
+
+        cluster.hear(new ManagerEvent.MembershipReported(WORKER, cluster.nodes.get(WORKER).session, report));
+
+        assertThat(problems().getFirst().cure()).isEqualTo(isShown ? cure : Cure.ASK_NODE.text());
+        assertThat(problems().getFirst().cause()).contains("marker").doesNotContain("`");
+    }
+
+    @ParameterizedTest(name = "by {0} with {1} connections: {2} tasks")
+    @CsvSource({"cpu,0,1", "requests,0,1", "requests,50,3"})
+    void aWorkerWithoutATaskIsBelievedAsFarAsTheTasksHaveConnections(String measure, int connections, int tasks) {
+        Id<Service> web = cluster.create(read("""
+                {'Name': 'web', 'Labels': {'io.panal.https': 'a.test:80', 'io.panal.scale.max': '9', 'io.panal.scale.%s': '20'},
+                 'TaskTemplate': {'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['node.id==node1']}}}
+                """.formatted(measure), ServiceSpec.class));
+        for (int second = 0; second < 20; second++) {
+            for (FakeNode node : cluster.nodes.values()) {
+                Map<String, Integer> load = node.id.equals(WORKER) ? Map.of(web.value(), 1_000_000) : Map.of();
+                var report = new LoadReport(load, load, List.of(), Optional.of(Map.of(web.value(), connections)));
+                cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, report));
+            }
+            cluster.advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(cluster.service(web).spec().replicas()).isEqualTo(tasks);
+    }
+}

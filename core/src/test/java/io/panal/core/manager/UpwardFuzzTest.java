@@ -1,0 +1,216 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.health.ClockSkew;
+import io.panal.core.health.Neighbours;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.SharingEvent;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Random messages of every kind that a node can send, made from the records' types. Whatever can be decoded must cause
+/// no exception in the leader or in the list of problems: [FakeCluster] fails even for one that is survived.
+/// `-Dpanal.seeds=FROM-TO` runs other seeds.
+class UpwardFuzzTest {
+    private static final Id<Node> HOSTILE = new Id<>("node2");
+    private static final List<Long> NUMBERS = List.of(0L, 1L, 1L, 2L, -1L, 80L, Long.MAX_VALUE, Long.MIN_VALUE);
+    private static final List<String> TIMES = List.of(
+            "2026-01-01T00:00:09Z",
+            "2026-01-01T00:00:09Z",
+            "0001-01-01T00:00:00Z",
+            "9999-12-31T23:59:59Z",
+            Instant.MAX.toString(),
+            Instant.MIN.toString());
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+    private final Sharing sharing = new Sharing();
+    private final List<String> texts = new ArrayList<>(List.of(
+            "",
+            "",
+            "x",
+            "%s%",
+            "{{",
+            "/",
+            "node1",
+            "node2",
+            "node2.1",
+            "open",
+            "rows",
+            "10.0.0.7",
+            "10.0.0.0/8",
+            "0.0.0.0/0",
+            "1.2.3.4/99",
+            "::/0",
+            "a:b",
+            "sha256:" + "0".repeat(64),
+            "y".repeat(3000)));
+    private SplittableRandom chance = new SplittableRandom(0);
+
+    static LongStream seeds() {
+        String[] range = System.getProperty("panal.seeds", "1-6").split("-");
+        return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noMessageCausesAnException(long seed) {
+        chance = new SplittableRandom(seed);
+        cluster.ask(new Command.CreateNetwork(
+                new Id<>("open"),
+                read("{'Name': 'open', 'Driver': 'overlay', 'Attachable': true}", Network.NetworkSpec.class)));
+        Set<Class<?>> decoded = new LinkedHashSet<>();
+        for (int step = 0; step < 1500; step++) {
+            if (step % 150 == 0) {
+                deploy(step);
+            }
+            Upward message;
+            try {
+                message = Codec.BINARY.readLimited(Codec.BINARY.write(value(Upward.class)), Upward.class);
+            } catch (Codec.Malformed refused) {
+                continue;
+            }
+            decoded.add(message.getClass());
+            send(message);
+            assertThat(Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)))
+                    .noneMatch(problem -> problem.id().startsWith("swarm/daemon"));
+            var _ = new Neighbours(cluster.view)
+                    .around(cluster.view.nodes().require(new Id<>("node1")), "10.0.0.1", Duration.ZERO);
+        }
+        assertThat(decoded).containsExactlyInAnyOrder(Upward.class.getPermittedSubclasses());
+    }
+
+    private void deploy(int number) {
+        cluster.ask(new Command.CreateNetwork(
+                new Id<>("n" + number),
+                read("{'Name': 'n%d', 'Driver': 'overlay'}".formatted(number), Network.NetworkSpec.class)));
+        texts.add(cluster.create(read("""
+                {'Name': 'web%1$d', 'EndpointSpec': {'Ports': [{'TargetPort': 80, 'PublishMode': 'host'}]},
+                 'Labels': {'io.panal.https': 'a%1$d.test:80', 'io.panal.scale.min': '3', 'io.panal.scale.max': '4', 'io.panal.scale.requests': '1'},
+                 'TaskTemplate': {'Networks': [{'Target': 'open'}], 'Resources': {'Reservations': {'MemoryBytes': 5000000}},
+                   'ContainerSpec': {'Image': 'web:1', 'Hostname': '{{.Node.Hostname}}', 'Mounts': [{'Type': 'volume', 'Source': 'v%1$d-{{.Task.Slot}}', 'Target': '/v'}]}}}
+                """.formatted(number), ServiceSpec.class)).value());
+        cluster.advance(Duration.ofSeconds(6));
+        cluster.reopen(cluster.nodes.get(HOSTILE));
+    }
+
+    private void send(Upward message) {
+        String session = cluster.nodes.get(HOSTILE).session;
+        switch (message) {
+            case Upward.Hello hello -> {
+                cluster.nodes.put(HOSTILE, cluster.nodes.get(HOSTILE).again(session));
+                cluster.hear(new ManagerEvent.SessionOpened(
+                        HOSTILE, session, hello.description(), "10.0.0.9", hello.report()));
+            }
+            case Upward.OfMembership(var report) ->
+                cluster.hear(new ManagerEvent.MembershipReported(HOSTILE, session, report));
+            case Upward.Heartbeat(var clock) -> clock.ifPresent(time -> new ClockSkew().measure(time, cluster.now));
+            case Upward.Reports(var reports) -> cluster.hear(new ManagerEvent.Reported(HOSTILE, session, reports));
+            case Upward.Connected(long generation) ->
+                cluster.hear(new ManagerEvent.Connected(HOSTILE, session, generation));
+            case Upward.Hosts hosts ->
+                cluster.ask(new Command.HostGuest(
+                        hosts.guest(),
+                        HOSTILE,
+                        hosts.container(),
+                        hosts.network(),
+                        hosts.names(),
+                        hosts.address(),
+                        hosts.disablesIpv6()));
+            case Upward.Drops(var guests) -> cluster.ask(new Command.DropGuests(HOSTILE, guests));
+            case Upward.OfImages(var word) ->
+                sharing.on(new SharingEvent.Said(HOSTILE, session, word, cluster.view), cluster.now);
+            case Upward.OfVolumes(var reports) ->
+                cluster.hear(new ManagerEvent.VolumesReported(HOSTILE, session, reports));
+            case Upward.OfLoad(var report) -> cluster.hear(new ManagerEvent.LoadReported(HOSTILE, session, report));
+            case Upward.Pausing _ -> cluster.hear(new ManagerEvent.Paused(HOSTILE, session));
+            case Upward.Parting _ -> sometimes(new Command.PartNode(HOSTILE));
+            case Upward.Farewell _ -> sometimes(new Command.FarewellNode(HOSTILE));
+        }
+    }
+
+    /// A node that is down most of the time would have no tasks to report about.
+    private void sometimes(Command command) {
+        if (chance.nextInt(20) == 0) {
+            cluster.ask(command);
+        }
+    }
+
+    private Object value(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            Type last = List.of(generic.getActualTypeArguments()).getLast();
+            if (generic.getRawType() == Id.class) {
+                Collection<? extends Stored<?>> known =
+                        last == Task.class ? cluster.view.tasksOn(HOSTILE) : cluster.view.volumesOn(HOSTILE);
+                return known.isEmpty() || chance.nextInt(4) == 0
+                        ? any(texts)
+                        : any(List.copyOf(known)).id().value();
+            }
+            Map<String, Object> entries = new LinkedHashMap<>();
+            for (int count = chance.nextInt(3); count > 0 && generic.getRawType() != Optional.class; count--) {
+                entries.put(any(texts), chance.nextInt(30) == 0 ? null : value(last));
+            }
+            return generic.getRawType() == Optional.class
+                    ? value(last)
+                    : generic.getRawType() == Map.class ? entries : entries.values();
+        }
+        return switch ((Class<?>) type) {
+            case Class<?> kind when kind == String.class -> any(texts);
+            case Class<?> kind when kind == Instant.class -> any(TIMES);
+            case Class<?> kind when kind == boolean.class -> chance.nextBoolean();
+            case Class<?> kind
+            when kind == int.class || kind == Integer.class ->
+                Math.clamp(any(NUMBERS), Integer.MIN_VALUE, Integer.MAX_VALUE);
+            case Class<?> kind when kind.isEnum() -> any(List.of(kind.getEnumConstants()));
+            case Class<?> kind
+            when kind.isSealed() -> {
+                Class<?> chosen = any(List.of(kind.getPermittedSubclasses()));
+                yield Map.of(chosen.getSimpleName(), value(chosen));
+            }
+            case Class<?> kind
+            when kind.isRecord() -> {
+                Map<String, Object> fields = new LinkedHashMap<>();
+                for (RecordComponent field : kind.getRecordComponents()) {
+                    fields.put(Codec.nameOf(field), chance.nextInt(12) == 0 ? null : value(field.getGenericType()));
+                }
+                yield fields;
+            }
+            case Class<?> _ -> any(NUMBERS);
+        };
+    }
+
+    private <T> T any(List<T> all) {
+        return all.get(chance.nextInt(all.size()));
+    }
+
+    private static <T> T read(String json, Class<T> type) {
+        return Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
+    }
+}
