@@ -20,9 +20,8 @@ public final class TaskPayloads {
     private record Payload(String id, String data, boolean isTemplate) {}
 
     /// @return base 64, by id
-    /// @throws IllegalArgumentException if the templates exceed their budget: an earlier release has admitted them,
-    or
-    ///     a global service has grown
+    /// @throws IllegalArgumentException if the templates exceed their budget: an earlier release has admitted
+    ///     them, or a global service has grown
     public static Map<String, String> of(Task task, Revision revision, View view) {
         Optional<ContainerSpec> container = revision.spec().containerSpec();
         if (container
