@@ -12,9 +12,11 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
 import io.panal.kernel.crypto.Certificates;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +65,8 @@ public final class UserCommands {
             --admin   Allow everything; that is root on every node
             --cert string   Enrol the key of this certificate (PEM); the file then has no key
             --expires string   How long the key is valid, such as 12h or 365d (default 90d)
+            --max-cpus decimal   Most CPUs of each stack, as the sum of its tasks' limits; 0 for no quota
+            --max-memory bytes   Most memory of each stack, as the sum of its tasks' limits; 0 for no quota
             --max-tasks uint   Most tasks of each stack (default 100)
             """;
 
@@ -213,6 +217,12 @@ public final class UserCommands {
         if (arguments.has("admin")) {
             rights.put("Admin", arguments.isOn("admin"));
         }
+        if (arguments.has("max-cpus")) {
+            rights.put("NanoCPUs", Math.round(Double.parseDouble(arguments.text("max-cpus")) * 1e9));
+        }
+        if (arguments.has("max-memory")) {
+            rights.put("MemoryBytes", Sizes.parse(arguments.text("max-memory")).orElseThrow());
+        }
         if (arguments.has("max-tasks")) {
             rights.put("Tasks", Long.parseLong(arguments.text("max-tasks")));
         }
@@ -282,7 +292,7 @@ public final class UserCommands {
                     "Roles",
                     rights.isTrue("Admin") ? "admin" : shown(ROLES, rights),
                     "Grants",
-                    isLimited ? (shown(GRANTS, rights) + " max-tasks=" + rights.number("Tasks")).strip() : "",
+                    isLimited ? (shown(GRANTS, rights) + quotas(rights)).strip() : "",
                     "Key",
                     "%.12s".formatted(user.text("Key.Fingerprint")),
                     "Expires",
@@ -290,6 +300,14 @@ public final class UserCommands {
         }
         session.out().print(LISTING.render(format, rows));
         return 0;
+    }
+
+    private static String quotas(JsonObject rights) {
+        BigDecimal cpus = BigDecimal.valueOf(rights.number("NanoCPUs"), 9).stripTrailingZeros();
+        long memoryBytes = rights.number("MemoryBytes");
+        return " max-tasks=" + rights.number("Tasks")
+                + (cpus.signum() == 0 ? "" : " max-cpus=" + cpus.toPlainString())
+                + (memoryBytes == 0 ? "" : " max-memory=" + Sizes.binary(memoryBytes));
     }
 
     private static String shown(List<Right> lists, JsonObject rights) {

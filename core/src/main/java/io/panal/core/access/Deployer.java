@@ -1,13 +1,16 @@
 package io.panal.core.access;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Revision;
+import io.panal.core.model.RouteLink;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
@@ -24,6 +27,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -157,8 +163,12 @@ public record Deployer(User user, View view) {
         String stack = Stacks.of(spec.labels());
         return refusalOfSize(spec)
                 .or(() -> new ServiceRights(this, view, stack).refusal(spec))
-                .or(() -> refusalOfCount(id, spec, stack))
+                .or(() -> Stream.of(Quota.values())
+                        .flatMap(quota -> quota.refusal(this, id, spec).stream())
+                        .findFirst())
+                .or(() -> refusalOfAuthName(id, spec, stack))
                 .or(() -> refusalOfRoutes(id, spec, stack))
+                .or(() -> refusalOfVolumeCount(spec, stack))
                 .or(() -> VolumeUse.of(
                                 Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
                                 spec.taskTemplate(),
@@ -179,20 +189,34 @@ public record Deployer(User user, View view) {
         Collection<Service> mounting = view.servicesMounting(use.name());
         if (view.volumeNamed(use.name()).isEmpty()
                 && mounting.stream()
-                        .allMatch(service -> view.countOf(service.id()).running() == 0)) {
-            if (use.isPinned() && unclaimed.isKnown(use.name())) {
-                return Optional.of(onlyAdministrators(
-                        "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
-            }
-            if (inStack(view.volumes().all(), use.labels()).count() >= VOLUMES_MAX) {
-                return Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(VOLUMES_MAX)));
-            }
+                        .allMatch(service -> view.countOf(service.id()).running() == 0)
+                && use.isPinned()
+                && unclaimed.isKnown(use.name())) {
+            return Optional.of(onlyAdministrators(
+                    "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
         }
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
                 ? refusalOfName(use.name(), use.labels())
                 : mounting.stream()
                         .flatMap(service -> refusalToUse(service).stream())
                         .findFirst();
+    }
+
+    /// A volume counts before it is pinned, because one spec can name hundreds.
+    private Optional<String> refusalOfVolumeCount(ServiceSpec spec, String stack) {
+        Set<String> names = Stream.concat(
+                        inStack(view.volumes().all(), spec.labels()).map(Volume::name),
+                        view.servicesOfStack(stack).stream()
+                                .flatMap(service -> view.mounts().namesOf(service.id())))
+                .collect(Collectors.toCollection(TreeSet::new));
+        boolean grows = names.addAll(spec.mounts().stream()
+                .filter(mount ->
+                        mount.type().equals("volume") && !mount.source().isEmpty())
+                .map(ContainerSpec.Mount::source)
+                .toList());
+        return grows && names.size() > VOLUMES_MAX
+                ? Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(VOLUMES_MAX)))
+                : Optional.empty();
     }
 
     private Optional<String> refusalOfRoutes(Id<Service> id, ServiceSpec spec, String stack) {
@@ -212,33 +236,20 @@ public record Deployer(User user, View view) {
                 : Optional.empty();
     }
 
-    private Optional<String> refusalOfCount(Id<Service> id, ServiceSpec spec, String stack) {
-        long previous =
-                view.services().find(id).map(service -> tasks(service.spec())).orElse(0L);
-        long all = tasks(spec) <= previous
-                ? 0
-                : tasks(spec)
-                        - previous
-                        + view.servicesOfStack(stack).stream()
-                                .mapToLong(service -> tasks(service.spec()))
-                                .sum();
-        return all > user.rights().tasks()
-                ? Optional.of(grantable(
-                        "%d Replicas in stack %s, whose limit is %d"
-                                .formatted(all, stack, user.rights().tasks()),
-                        "--max-tasks " + all))
-                : Optional.empty();
-    }
-
-    private long tasks(ServiceSpec spec) {
-        long most = switch (spec.withScaledCount(Long.MAX_VALUE).mode()) {
-            case ServiceSpec.Mode.Replicated mode -> mode.count();
-            case ServiceSpec.Mode.ReplicatedJob job ->
-                Math.max(job.totalCompletions().orElse(1L), job.maxConcurrent().orElse(1L));
-            case ServiceSpec.Mode.Global _, ServiceSpec.Mode.GlobalJob _ ->
-                view.nodes().size();
-        };
-        return Math.clamp(most, 1, Integer.MAX_VALUE);
+    /// An alias must not make a service the judge of requests to one that this user may not change.
+    private Optional<String> refusalOfAuthName(Id<Service> id, ServiceSpec spec, String stack) {
+        List<String> previous = view.services().find(id).stream()
+                .flatMap(service -> RouteLink.IS_CALLED.namesOf(service.spec()))
+                .toList();
+        return RouteLink.IS_CALLED
+                .namesOf(spec)
+                .filter(name -> !previous.contains(name))
+                .filter(name -> view.servicesLinked(RouteLink.ASKS, name).stream()
+                        .anyMatch(asker -> Stacks.of(asker, view).equals(stack)
+                                && refusalToUse(asker).isPresent()))
+                .findFirst()
+                .map(name -> onlyAdministrators(
+                        "the name %s, by which an administrator's service calls its auth service".formatted(name)));
     }
 
     private <T extends Stored<T>> Stream<T> inStack(Collection<T> all, Map<String, String> labels) {
@@ -267,6 +278,37 @@ public record Deployer(User user, View view) {
         return isFull ? Optional.of("more than %d networks in a stack".formatted(NETWORKS_MAX)) : Optional.empty();
     }
 
+    public Optional<String> refusalToCreate(Secret.SecretSpec spec) {
+        return refusalToCreateFile(spec.name(), spec.labels(), spec.data())
+                .or(() -> view.secretNamed(spec.name()).isEmpty() && isSpokenFor(spec.name())
+                        ? Optional.of(onlyAdministrators(
+                                "the Name %s, which a label of somebody else would then mean".formatted(spec.name())))
+                        : Optional.empty());
+    }
+
+    /// A rollback may bring back a label whose secret was removed.
+    private boolean isSpokenFor(String secret) {
+        return view.services().all().stream()
+                .anyMatch(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
+                        .anyMatch(spec -> wouldMean(spec, secret) && !mayHaveWritten(service, spec)));
+    }
+
+    private boolean wouldMean(ServiceSpec spec, String secret) {
+        return Settings.SERVICE_SECRETS.stream()
+                .flatMap(label -> spec.settings().find(label).stream())
+                .anyMatch(name -> secret.equals(Stacks.of(spec.labels()) + "_" + name)
+                        || (secret.equals(name)
+                                && view.secretOfLabel(name, spec.labels()).isEmpty()));
+    }
+
+    private boolean mayHaveWritten(Service service, ServiceSpec spec) {
+        return service.isConfined()
+                && refusalToUse(service).isEmpty()
+                && new ServiceRights(this, view, Stacks.of(service, view))
+                        .refusal(spec)
+                        .isEmpty();
+    }
+
     /// A secret or a config.
     public Optional<String> refusalToCreateFile(String name, Map<String, String> labels, String data) {
         var files = Stream.concat(
@@ -290,7 +332,7 @@ public record Deployer(User user, View view) {
                         .map(this::onlyAdministrators));
     }
 
-    /// A stack's secret takes the place of the one that a volume's label has meant so far.
+    /// A leader of release 0.2.0 would take such a secret for the repository.
     private boolean isRepository(String name, String stack) {
         Stream<Map<String, String>> mounted = view.servicesOfStack(stack).stream()
                 .flatMap(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())

@@ -11,6 +11,7 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.setting.Setting;
 import io.panal.core.volume.SystemPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -232,7 +233,10 @@ public final class TaskRequests {
         for (String path : List.of("/VolumeOptions/Labels", "/VolumeOptions/DriverConfig/Options")) {
             if (json.at(path) instanceof ObjectNode pairs) {
                 for (String name : List.copyOf(pairs.propertyNames())) {
-                    template.expand(pairs.path(name).asString()).ifPresent(value -> pairs.put(name, value));
+                    // A node compares a volume's commands with these labels.
+                    if (!name.startsWith(Setting.PREFIX)) {
+                        template.expand(pairs.path(name).asString()).ifPresent(value -> pairs.put(name, value));
+                    }
                 }
             }
         }

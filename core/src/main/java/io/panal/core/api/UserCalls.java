@@ -81,6 +81,9 @@ public final class UserCalls {
                 "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}",
                 "host name, such as shop.example.com or *.example.com");
         check(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", "port");
+        if (rights.nanoCpus() < 0 || rights.memoryBytes() < 0) {
+            throw new ApiRefusal(400, "a quota cannot be negative: write 0 for none");
+        }
         return new User(id, meta, name, rights, key, false);
     }
 

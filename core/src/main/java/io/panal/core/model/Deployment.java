@@ -1,8 +1,12 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// One run of `stack deploy`. The services of one compose file may write to one volume; others may not.
@@ -32,7 +36,22 @@ public record Deployment(
 
     /// @param isConfined whether a deployer has ever written the service. Its tasks then lack `NET_RAW`, and nodes
     ///     check whose volumes they mount
-    public record Author(String name, boolean isConfined) {}
+    /// @param bindings the stack in which each service that its labels name was judged to be
+    public record Author(
+            String name,
+            boolean isConfined,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> bindings) {
+        /// The binding of a name that an administrator has written.
+        public static final String ANY_STACK = "*";
+
+        public Author {
+            bindings = Collections.unmodifiableMap(new TreeMap<>(bindings));
+        }
+
+        public Author(String name, boolean isConfined) {
+            this(name, isConfined, Map.of());
+        }
+    }
 
     public Deployment withAuthor(Author next) {
         return new Deployment(id, companions, neighbours, isListed, Optional.of(next));

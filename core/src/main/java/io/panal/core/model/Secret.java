@@ -9,7 +9,14 @@ import java.util.TreeMap;
 /// A file for tasks whose content users cannot read.
 ///
 /// @param alerts present if the secret is a receiver of alerts
-public record Secret(Id<Secret> id, Meta meta, SecretSpec spec, Optional<SentAlerts> alerts) implements Stored<Secret> {
+/// @param isOfDeployer whether a user who is no administrator has created it
+public record Secret(
+        Id<Secret> id,
+        Meta meta,
+        SecretSpec spec,
+        Optional<SentAlerts> alerts,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isOfDeployer)
+        implements Stored<Secret> {
     /// @param data base 64; never shown by the API
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record SecretSpec(
@@ -39,20 +46,24 @@ public record Secret(Id<Secret> id, Meta meta, SecretSpec spec, Optional<SentAle
     }
 
     public static Secret created(Id<Secret> id, SecretSpec spec) {
-        return new Secret(id, Meta.UNSTAMPED, spec, Optional.empty());
+        return new Secret(id, Meta.UNSTAMPED, spec, Optional.empty(), false);
     }
 
     /// Changes the labels. The content never changes.
     public Secret relabelled(Map<String, String> labels) {
-        return new Secret(id, meta, spec.withLabels(labels), alerts);
+        return new Secret(id, meta, spec.withLabels(labels), alerts, isOfDeployer);
+    }
+
+    public Secret ofDeployer() {
+        return new Secret(id, meta, spec, alerts, true);
     }
 
     public Secret withAlerts(SentAlerts next) {
-        return new Secret(id, meta, spec, Optional.of(next));
+        return new Secret(id, meta, spec, Optional.of(next), isOfDeployer);
     }
 
     @Override
     public Secret stamped(Meta stamp) {
-        return new Secret(id, stamp, spec, alerts);
+        return new Secret(id, stamp, spec, alerts, isOfDeployer);
     }
 }

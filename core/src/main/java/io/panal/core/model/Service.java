@@ -323,6 +323,11 @@ public record Service(
         return mayRollBack ? previousSpec : Optional.empty();
     }
 
+    /// Whether a deployer has ever written it.
+    public boolean isConfined() {
+        return deployment.filter(Deployment::isConfined).isPresent();
+    }
+
     /// The progress of an update.
     public enum UpdateState {
         UPDATING,

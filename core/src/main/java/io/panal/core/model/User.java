@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,11 +19,24 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
     /// @param view names of stacks
     /// @param deploy names of stacks; includes viewing them
     /// @param tasks the most tasks of each stack
-    public record Rights(boolean admin, List<String> view, List<String> deploy, Grants grants, long tasks) {
+    /// @param nanoCpus the most processors of each stack, in billionths; 0 for no quota
+    /// @param memoryBytes the most memory of each stack; 0 for no quota
+    public record Rights(
+            boolean admin,
+            List<String> view,
+            List<String> deploy,
+            Grants grants,
+            long tasks,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long nanoCpus,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long memoryBytes) {
         public Rights {
             view = List.copyOf(view);
             deploy = List.copyOf(deploy);
             grants = grants == null ? new Grants(List.of(), List.of(), List.of(), List.of(), List.of()) : grants;
+        }
+
+        public Rights(boolean admin, List<String> view, List<String> deploy, Grants grants, long tasks) {
+            this(admin, view, deploy, grants, tasks, 0, 0);
         }
 
         public boolean views(String stack) {

@@ -272,7 +272,16 @@ public record Volume(
             boolean acceptsSize) {}
 
     /// @param command the command for `sh -c` in the service's container; empty for its health check
-    public record Check(String snapshot, String command) {}
+    /// @param revisions the services that may run the command, as they were when it was judged
+    public record Check(String snapshot, String command, List<Id<Revision>> revisions) {
+        public Check {
+            revisions = List.copyOf(revisions);
+        }
+
+        public boolean admits(Service service) {
+            return command.isEmpty() || revisions.contains(service.revision());
+        }
+    }
 
     /// A volume that has no owner yet.
     public static Volume named(Id<Volume> id, String name, Map<String, String> labels) {

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -27,7 +28,11 @@ import java.util.stream.Stream;
 /// It needs no state of Panal, so a client can ask what the services of any swarm would get.
 ///
 /// @param services the services that have a name of a [RouteLink]
-public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String, List<ServiceSpec>> services) {
+/// @param reaches whether the labels of the first service may mean the second as their auth service
+public record RouteResolver(
+        HttpsSettings settings,
+        BiFunction<RouteLink, String, List<ServiceSpec>> services,
+        BiPredicate<ServiceSpec, ServiceSpec> reaches) {
     private static final String STACK = "com.docker.stack.namespace";
     /// Also ends a chain that contains itself.
     private static final int MIDDLEWARES_MAX = 50;
@@ -45,7 +50,8 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
                     .forEach(name -> index.computeIfAbsent(List.of(link, name), _ -> new ArrayList<>())
                             .add(spec)));
         }
-        return new RouteResolver(settings, (link, name) -> index.getOrDefault(List.of(link, name), List.of()));
+        return new RouteResolver(
+                settings, (link, name) -> index.getOrDefault(List.of(link, name), List.of()), (_, _) -> true);
     }
 
     /// Routes whose auth service is missing stay, and refuse everybody. Any other problem leaves no routes.
@@ -209,7 +215,9 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
     /// The full name of the service that another one calls so: in its stack, in the swarm, or else in its
     /// networks.
     Optional<String> authService(String name, ServiceSpec asker) {
-        List<ServiceSpec> called = services.apply(RouteLink.IS_CALLED, name);
+        List<ServiceSpec> called = services.apply(RouteLink.IS_CALLED, name).stream()
+                .filter(other -> reaches.test(asker, other))
+                .toList();
         List<String> networks = asker.desiredNetworks().stream()
                 .map(TaskSpec.NetworkTarget::target)
                 .toList();

@@ -1,5 +1,6 @@
 package io.panal.core.route;
 
+import io.panal.core.access.ServiceBindings;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
@@ -44,18 +45,14 @@ public final class Routes {
         return resolver(spec, view).resolve(spec, users(spec, view));
     }
 
-    private static boolean isConfined(Service service) {
-        return service.deployment().filter(Deployment::isConfined).isPresent();
-    }
-
     /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
     private static RouteResolver resolver(ServiceSpec asker, View view) {
         Predicate<Service> isNear = other -> Objects.equals(
                         other.spec().labels().get(Deployment.STACK),
                         asker.labels().get(Deployment.STACK))
-                || (!isConfined(other)
+                || (!other.isConfined()
                         && view.serviceNamed(asker.name())
-                                .filter(Routes::isConfined)
+                                .filter(Service::isConfined)
                                 .isEmpty());
         return new RouteResolver(
                 view.httpsSettings(),
@@ -65,7 +62,9 @@ public final class Routes {
                                         && other.spec().name().equals(name))
                                 || isNear.test(other))
                         .map(Service::spec)
-                        .toList());
+                        .toList(),
+                (writer, other) -> view.serviceNamed(writer.name()).stream()
+                        .allMatch(service -> ServiceBindings.reaches(service, other)));
     }
 
     /// The lines of the secret in [Label#HTTPS_USERS], without comments.

@@ -421,6 +421,13 @@ public final class View {
                 .or(() -> secretNamed(name));
     }
 
+    /// Finds a repository as [#secretOfLabel] does. A deployer's is none: it could name a host's directory.
+    public Optional<Secret> repositoryNamed(String name, Map<String, String> labels) {
+        return secretOfLabel(name, labels)
+                .flatMap(secret -> secret.isOfDeployer() ? secretNamed(name) : Optional.of(secret))
+                .filter(secret -> !secret.isOfDeployer());
+    }
+
     public Optional<Config> configNamed(String name) {
         return configs().under(Indexes.BY_NAME, name).stream().findFirst();
     }

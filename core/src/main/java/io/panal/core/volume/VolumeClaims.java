@@ -10,6 +10,7 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
@@ -122,6 +123,15 @@ public final class VolumeClaims {
         // The label concerns one service's tasks, and the volume is pinned for those of others.
         labels.remove(Label.VOLUME_PIN.key());
         return labels;
+    }
+
+    /// Whether a service mounts a volume without the command that another has given it, and so must not run that.
+    public static boolean lacksCommand(Service service, String volume, Setting<String> label, String command) {
+        List<String> written = VolumeUse.all(service)
+                .filter(use -> use.name().equals(volume))
+                .map(use -> VolumeSettings.of(use.labels()).text(label))
+                .toList();
+        return !command.isEmpty() && !written.isEmpty() && !written.contains(command);
     }
 
     /// Volumes that must be on one node, because tasks mount several of them.

@@ -1,7 +1,10 @@
 package io.panal.core.manager;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
@@ -11,23 +14,33 @@ import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Cluster;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Service;
 import io.panal.core.model.User;
+import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
@@ -35,6 +48,8 @@ import tools.jackson.databind.node.ObjectNode;
 class DeployerTest {
     private static final Id<User> ANA = new Id<>("ana");
     private static final String OF_SHOP = "'com.docker.stack.namespace':'shop'";
+    private static final String MANY = ",'io.panal.volume.writers':'many'";
+    private static final String HASH = ":$2y$05$" + "a".repeat(53);
     private final FakeCluster cluster = FakeCluster.of(0);
 
     @BeforeEach
@@ -270,5 +285,345 @@ class DeployerTest {
         var creation = (Command.CreateService) command("web", "/services/create", spec("task", network));
         done(creation.withDeployment(Deployment.NONE.withAuthor(new Deployment.Author("ana", true))));
         assertThat(Routes.served(guarded.spec(), cluster.view).problem()).contains("auth service web is not found");
+    }
+
+    private static Command signed(Command command, boolean isDeployer) {
+        Deployment by = Deployment.NONE.withAuthor(new Deployment.Author("somebody", isDeployer));
+        return switch (command) {
+            case Command.CreateService create -> create.withDeployment(by);
+            case Command.UpdateService update -> update.withDeployment(by);
+            case Command other -> other;
+        };
+    }
+
+    private void byAna(Command command) {
+        done(new Command.OfUser(ANA, signed(command, true)));
+    }
+
+    /// Its id is its name, and its stack is the first part of that.
+    private Command creation(String name, String spec) {
+        return command(
+                name,
+                "/services/create",
+                spec.replace("shop_web", name).replace("'shop'", "'%s'".formatted(name.split("_", 2)[0])));
+    }
+
+    private Command update(String spec) {
+        return signed(command("update", "/services/shop_web/update", spec), false);
+    }
+
+    private Command rollback() {
+        return signed(command("rollback", "/services/shop_web/update", spec("", "")), false);
+    }
+
+    private Command secret(String name, String content) {
+        return command(
+                "id-" + name,
+                "/secrets/create",
+                "{'Name':'%s','Data':'%s','Labels':{%s}}"
+                        .formatted(
+                                name,
+                                Base64.getEncoder().encodeToString(content.getBytes(UTF_8)),
+                                name.startsWith("shop_") ? OF_SHOP : ""));
+    }
+
+    private Service service(String name) {
+        return cluster.view.serviceNamed(name).orElseThrow();
+    }
+
+    private void grant(List<String> stacks, long cpus, long memoryBytes) {
+        User ana = cluster.view.users().require(ANA);
+        var rights =
+                new User.Rights(false, List.of(), stacks, ana.rights().grants(), 10, cpus * 1_000_000_000, memoryBytes);
+        done(new Command.PutUser(
+                new User(ANA, ana.meta(), "ana", rights, ana.key(), false),
+                ana.meta().version().index()));
+    }
+
+    private static String routed(String label, String value) {
+        return spec("labels", "'io.panal.https':'a.shop.test:80','io.panal.https.%s':'%s'".formatted(label, value));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users", "certificate"})
+    void aLaterSecretDoesNotReplaceAnAdministratorsNotEvenForARollback(String label) {
+        done(secret("ops", "root" + HASH));
+        done(creation("shop_web", routed(label, "ops")));
+        denied(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+        done(update(spec("", "")));
+        denied(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+    }
+
+    @Test
+    void anEarlierSecretIsNotTakenForAnAdministrators() {
+        byAna(secret("shop_ops", "ana" + HASH));
+        done(secret("ops", "root" + HASH));
+        assertThat(cluster.ask(creation("shop_web", routed("users", "ops"))).toString())
+                .contains("could mean ops");
+        done(creation("shop_web", routed("users", "shop_ops")));
+    }
+
+    private Volume.Run run(String volume) {
+        return cluster.view
+                .volumeNamed(volume)
+                .orElseThrow()
+                .backups()
+                .current()
+                .orElseThrow();
+    }
+
+    private void report(VolumeReports.News news) {
+        List<VolumeReports.Report> reports = cluster.view.volumes().all().stream()
+                .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
+                .toList();
+        cluster.hear(new ManagerEvent.VolumesReported(
+                FakeCluster.MANAGER,
+                cluster.nodes.get(FakeCluster.MANAGER).session,
+                new VolumeReports(reports, Map.of())));
+        cluster.settle();
+    }
+
+    private void backUp(String repository) {
+        report(new VolumeReports.Kept(1, 1, ""));
+        cluster.advance(Duration.ofSeconds(30)).settle();
+        report(new VolumeReports.Kept(1, 1, ""));
+        done(new Command.ChangeVolume("shop_data", new VolumeRequest.BackUp("backup", repository, false)));
+    }
+
+    @Test
+    void aDeployersSecretIsNoRepository() {
+        done(secret("offsite", "x"));
+        byAna(secret("shop_offsite", "x"));
+        byAna(creation("shop_web", spec("container", volume("shop_data", ""))));
+        backUp("offsite");
+        assertThat(run("shop_data").repository().value()).isEqualTo("id-offsite");
+        assertThat(cluster.ask(
+                        new Command.ChangeVolume("shop_data", new VolumeRequest.BackUp("b", "shop_offsite", false))))
+                .isInstanceOf(Response.Refused.class);
+    }
+
+    private void verify(String command) {
+        backUp("shared");
+        report(new VolumeReports.Saved("backup", "0123456789", "", Optional.of(1L)));
+        done(new Command.ChangeVolume("shop_data", new VolumeRequest.Verify("check", "shared", command)));
+    }
+
+    private Stream<String> tried() {
+        return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
+                .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream())
+                .flatMap(check -> check.trial().services().stream())
+                .map(task -> task.service().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"check", "load"})
+    void aTrialHasOnlyTheServiceThatWroteItsCommand(String label) {
+        byAna(creation(
+                "shop_web",
+                spec("container", volume("shop_data", MANY + ",'io.panal.backup.%s':'true'".formatted(label)))));
+        done(creation("shop_agent", spec("container", volume("shop_data", MANY))));
+        verify("");
+        assertThat(tried()).containsOnly("shop_web");
+    }
+
+    @Test
+    void aGivenCommandReachesNeitherACompanionsServiceNorALaterOne() {
+        byAna(creation("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
+        done(creation("shop_agent", spec("container", volume("shop_logs", MANY))));
+        verify("true");
+        done(creation("shop_later", spec("container", volume("shop_data", MANY))));
+        assertThat(run("shop_logs").id()).isEqualTo("check");
+        assertThat(tried()).containsOnly("shop_web");
+    }
+
+    private static String volumes(Stream<String> names) {
+        return names.map(name -> volume(name, MANY).replace("/data", "/" + name))
+                .collect(Collectors.joining())
+                .replace("]'Mounts':[", ",");
+    }
+
+    private List<Integer> authPorts(String name) {
+        return Routes.authPorts(service(name).spec(), cluster.view);
+    }
+
+    @Test
+    void anAuthServiceThatComesLaterIsReachedOnlyIfAnAdministratorNamesIt() {
+        String guarded = routed("auth", "metrics:9000/private");
+        byAna(creation("shop_web", guarded));
+        done(creation("metrics", spec("", "")));
+        assertThat(Routes.served(service("shop_web").spec(), cluster.view).problem())
+                .contains("metrics is not found");
+        done(update(guarded.replace("'web'", "'web:2'")));
+        assertThat(authPorts("metrics")).isEmpty();
+        done(update(spec("", "")));
+        done(rollback());
+        assertThat(authPorts("metrics")).isEmpty();
+
+        done(update(spec("", "")));
+        done(update(guarded));
+        assertThat(authPorts("metrics")).containsExactly(9000);
+    }
+
+    @Test
+    void aDeployersMiddlewareReachesNoFurtherInAnAdministratorsRouter() {
+        Cluster swarm = cluster.view.cluster().orElseThrow();
+        var stored = (ObjectNode) Codec.JSON.tree(swarm);
+        stored.withObject("/Spec/Labels").put("io.panal.https.traefik-labels", "true");
+        byAna(
+                creation(
+                        "shop_web",
+                        spec(
+                                "labels",
+                                "'traefik.enable':'true','traefik.http.middlewares.shop-a.forwardauth.address':'http://metrics:9000/private'")));
+        done(
+                creation(
+                        "shop_site",
+                        spec(
+                                "labels",
+                                "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.routers.a.middlewares':'shop-a','traefik.http.services.a.loadbalancer.server.port':'80'")));
+        done(creation("metrics", spec("", "")));
+        cluster.view = cluster.view.after(new Batch(
+                cluster.now, List.of(new Change.Put(Codec.JSON.read(Codec.JSON.write(stored), Cluster.class)))));
+        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem())
+                .contains("metrics is not found");
+        assertThat(authPorts("metrics")).isEmpty();
+    }
+
+    @Test
+    void aDeployerOfBothStacksMayJoinThem() {
+        grant(List.of("shop", "bank"), 0, 0);
+        byAna(creation("shop_web", routed("auth", "bank_db:80/")));
+        assertThat(authPorts("bank_db")).containsExactly(80);
+    }
+
+    @Test
+    void aLaterServiceDoesNotReplaceAnAdministratorsAuthService() {
+        done(creation("login", spec("", "")));
+        done(creation("shop_web", routed("auth", "login:80/")));
+        denied(
+                creation("shop_login", spec("task", "'Networks':[{'Target':'shop_a','Aliases':['login']}]")),
+                "name login");
+    }
+
+    @Test
+    void aDependencyIsNotMetByALaterServiceOfAnotherStack() {
+        byAna(creation(
+                "shop_web",
+                spec("labels", "'io.panal.depends-on':'{\\'metrics\\':{\\'condition\\':\\'service_started\\'}}'")));
+        done(creation("metrics", spec("", "")));
+        assertThat(cluster.settle().running(new Id<>("metrics"))).hasSize(1);
+        assertThat(cluster.running(new Id<>("shop_web"))).isEmpty();
+    }
+
+    /// Each task has so many CPUs and GiB.
+    private static String sized(int size, String where, String members) {
+        return spec(where, members)
+                .replace(
+                        "'TaskTemplate':{",
+                        "'TaskTemplate':{'Resources':{'Limits':{'NanoCPUs':%d000000000,'MemoryBytes':%d}},"
+                                .formatted(size, (long) size << 30));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            1 | service | 'Mode':{'Replicated':{'Replicas':4}}
+            1 | labels  | 'io.panal.scale.max':'4','io.panal.scale.cpu':'0.5'
+            4 | service | 'Mode':{'Global':{}}
+            2 | service | 'Mode':{'ReplicatedJob':{'MaxConcurrent':2,'TotalCompletions':8}}
+            """)
+    void quotasCountAllTasksThatAStackMayRun(int size, String where, String members) {
+        byAna(creation("shop_db", sized(1, "", "")));
+        Command creation = creation("shop_web", sized(size, where, members));
+        grant(List.of("shop"), 4, 0);
+        denied(creation, "--max-cpus 5");
+        grant(List.of("shop"), 0, 4L << 30);
+        denied(creation, "--max-memory 5120MiB");
+        grant(List.of("shop"), 5, 5L << 30);
+        byAna(creation);
+    }
+
+    @Test
+    void aQuotaNeedsLimitsAndCountsReservations() {
+        grant(List.of("shop"), 2, 0);
+        denied(creation("shop_web", spec("", "")), "--limit-cpu");
+        done(creation("shop_db", sized(2, "", "").replace("Limits", "Reservations")));
+        denied(creation("shop_web", sized(1, "", "")), "--max-cpus 3");
+    }
+
+    @Test
+    void aStackAboveItsQuotaShrinksAndDoesNotRollBack() {
+        byAna(creation("shop_web", sized(4, "", "")));
+        grant(List.of("shop"), 2, 0);
+        byAna(update(sized(3, "", "")));
+        denied(rollback(), "--max-cpus 4");
+    }
+
+    @Test
+    void anUpdateThatMayRollBackByItselfFreesNothing() {
+        grant(List.of("shop"), 4, 0);
+        byAna(creation("shop_web", sized(4, "", "")));
+        cluster.settle();
+        byAna(update(sized(1, "service", "'UpdateConfig':{'FailureAction':'rollback'}")
+                .replace("'web'", "'slow'")));
+        cluster.settle();
+        denied(creation("shop_db", sized(1, "", "")), "--max-cpus 5");
+    }
+
+    private void takes(int count, IntFunction<Command> creation, String refusal) {
+        IntStream.range(0, count).mapToObj(creation).forEach(this::byAna);
+        cluster.settle();
+        denied(creation.apply(count), refusal);
+    }
+
+    @Test
+    void aStackHasABudgetOfNetworks() {
+        takes(
+                19,
+                at -> command(
+                        "net" + at,
+                        "/networks/create",
+                        "{'Name':'shop_%d','Driver':'overlay','Labels':{%s}}".formatted(at, OF_SHOP)),
+                "20 networks");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"498, 1", "25, 500000"})
+    void aStackHasABudgetOfFilesAndOfTheirBytes(int count, int bytes) {
+        takes(count, at -> secret("shop_" + at, "x".repeat(bytes)), "500 secrets and configs, or 16 MiB");
+    }
+
+    @Test
+    void aSpecHasABudgetOfBytes() {
+        takes(
+                1,
+                at -> creation(
+                        "shop_" + at, spec("container", "'Env':['A=%s']".formatted("x".repeat((60 + 4 * at) << 10)))),
+                "64 KiB");
+    }
+
+    @Test
+    void aStackHasABudgetOfRoutes() {
+        takes(
+                5,
+                at -> creation(
+                        "shop_" + at,
+                        spec(
+                                "labels",
+                                IntStream.range(0, 40)
+                                        .mapToObj(path -> "a.shop.test/%d/%d:80".formatted(at, path))
+                                        .collect(Collectors.joining(",", "'io.panal.https':'", "'")))),
+                "200 routes");
+    }
+
+    @Test
+    void aStackHasABudgetOfVolumes() {
+        takes(
+                2,
+                at -> creation(
+                        "shop_" + at,
+                        spec(
+                                "container",
+                                volumes(IntStream.range(0, 70).mapToObj(each -> "shop_%d-%d".formatted(at, each))))),
+                "200 volumes");
     }
 }

@@ -158,16 +158,52 @@ class VolumeBackupsTest extends OnOneEngine {
 
     @Test
     void onlyAWholeDumpIsKeptAndOneThatHangsEnds() throws Exception {
-        Path data = running("base", "exec sleep 1000");
-        host.await("(healthy)", "ps", "--filter", "name=base");
-        assertThatThrownBy(() -> backUp(data, settings("dump", "seq 99999; echo broke >&2; exit 4")))
-                .hasMessageContainingAll("status 4", "broke");
+        String broken = "seq 99999; echo broke >&2; exit 4";
+        Path data = labelled("broken", "base", "backup.dump=" + broken);
+        assertThatThrownBy(() -> backUp(data, settings("dump", broken))).hasMessageContainingAll("status 4", "broke");
+        labelled("whole", "base", "backup.dump=seq 300000");
         String id = backUp(data, settings("dump", "seq 300000")).snapshot();
         assertThat(snapshots("base")).extracting(Backup::id).containsExactly(id);
 
+        labelled("hanging", "base", "backup.dump=echo first; sleep 1000");
         assertThatThrownBy(() -> backUp(data, settings("dump", "echo first; sleep 1000")))
                 .hasMessageContaining("5s");
-        assertThat(host.docker.run("top", "base").out()).containsOnlyOnce("sleep 1000");
+        assertThat(host.docker.run("top", "hanging").out()).containsOnlyOnce("sleep 1000");
+    }
+
+    /// Starts a container whose mount has a label of Panal, as a task's does. Only Compose may do that.
+    private static Path labelled(String name, String volume, String label) throws Exception {
+        String mount = "type=volume,src=%s,dst=/v,volume-label=io.panal.%s".formatted(volume, label);
+        assertThat(host.docker
+                        .run(
+                                "run",
+                                "-d",
+                                "--no-healthcheck",
+                                "--label",
+                                "com.docker.compose.project=a",
+                                "--name",
+                                name,
+                                "--hostname",
+                                name,
+                                "--mount",
+                                mount,
+                                "busybox",
+                                "sleep",
+                                "1000")
+                        .code())
+                .isZero();
+        return host.directory.resolve("volumes").resolve(volume).resolve("_data");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup.dump", "volume.flush"})
+    void aCommandRunsOnlyWhereItWasWritten(String label) throws Exception {
+        String command = "cat /etc/hostname >>/v/ran; exit 127";
+        Path data = labelled("writer." + label, label, label + "=" + command);
+        labelled("other." + label, label, label + "=true");
+        assertThatThrownBy(() -> backUp(data, VolumeSettings.of(Map.of("io.panal." + label, command))))
+                .hasMessageContaining("status 127");
+        assertThat(data.resolve("ran")).hasContent("writer." + label);
     }
 
     @Test

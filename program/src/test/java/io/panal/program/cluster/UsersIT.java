@@ -272,6 +272,18 @@ class UsersIT {
     }
 
     @Test
+    void aQuotaIsShownHoldsAndCanBeLifted() {
+        add("small", "--deploy tiny --max-cpus 0.5 --max-memory 1G");
+        assertThat(panal("root", "user ls").must()).contains("max-cpus=0.5 max-memory=1GiB");
+        String create =
+                "service create -d --no-resolve-image --name tiny_a --label com.docker.stack.namespace=tiny --limit-cpu 1 --limit-memory 2G web";
+        assertThat(panal("small", create).err()).contains("--max-cpus 1");
+        panal("root", "user update small --max-cpus 0").must();
+        assertThat(panal("small", create).err()).contains("--max-memory 2048MiB");
+        panal("root", "user rm small").must();
+    }
+
+    @Test
     void aKeyEndsWithItsStreamsAndSaysWhy() throws Exception {
         add("temp", "--view blog");
         HttpClient client = client("temp");

@@ -11,7 +11,10 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Volumes;
 import io.panal.core.model.Label;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.setting.Setting;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Printable;
 import io.panal.kernel.disk.DurableFile;
@@ -29,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs a volume's commands `dump`, `load`, `flush` and `check` in a container that mounts it.
+/// Runs a volume's commands `dump`, `load`, `flush` and `check` in a container whose mount has that label.
 ///
 /// A dump goes to a file before restic sees it, because restic 0.14 would store the half output of one that fails.
 final class VolumeCommands {
@@ -53,9 +56,9 @@ final class VolumeCommands {
     ///
     /// @param label that has the command
     /// @param note a file that names its process while it runs
-    private record Run(String label, String command, Optional<Path> input, Output output, DurableFile note) {
+    private record Run(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile note) {
         String kind() {
-            return label.substring(label.lastIndexOf('.') + 1);
+            return label.key().substring(label.key().lastIndexOf('.') + 1);
         }
     }
 
@@ -74,7 +77,7 @@ final class VolumeCommands {
                 }
                 to.write(bytes);
             };
-            run(data, new Run(Label.BACKUP_DUMP.key(), command, Optional.empty(), guarded, note));
+            run(data, new Run(Label.BACKUP_DUMP, command, Optional.empty(), guarded, note));
         }
         if (Files.size(file) == 0) {
             throw new IOException("the dump command printed nothing: make it write to its standard output");
@@ -82,26 +85,27 @@ final class VolumeCommands {
     }
 
     void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(Label.BACKUP_LOAD.key(), command, Optional.of(file), _ -> {}, note));
+        run(data, new Run(Label.BACKUP_LOAD, command, Optional.of(file), _ -> {}, note));
     }
 
     void check(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        run(data, new Run(Label.BACKUP_CHECK.key(), command, Optional.empty(), _ -> {}, note));
+        run(data, new Run(Label.BACKUP_CHECK, command, Optional.empty(), _ -> {}, note));
     }
 
     /// Does nothing if no container is ready for it.
     void flush(Path data, String command, DurableFile note) throws IOException, InterruptedException {
-        if (!candidates(data).isEmpty()) {
-            run(data, new Run(Label.VOLUME_FLUSH.key(), command, Optional.empty(), _ -> {}, note));
+        var flush = new Run(Label.VOLUME_FLUSH, command, Optional.empty(), _ -> {}, note);
+        if (!candidates(data, flush).isEmpty()) {
+            run(data, flush);
         }
     }
 
     /// The first container that has the program runs it: tasks first, and of those the ones that can write.
     private void run(Path data, Run run) throws IOException, InterruptedException {
         String failure =
-                "the %s command needs a running and healthy task that mounts the volume: see `panal service why`"
+                "the %s command needs a running and healthy task that mounts the volume with that label: see `panal service why`"
                         .formatted(run.kind());
-        for (Container container : candidates(data)) {
+        for (Container container : candidates(data, run)) {
             var errors = new StringBuilder();
             int status = status(container, run, errors);
             if (status == 0) {
@@ -123,8 +127,20 @@ final class VolumeCommands {
         throw new IOException(failure);
     }
 
-    private List<Container> candidates(Path data) {
+    /// Whoever wrote a label may not be allowed into the volume's other containers. The leader chooses a trial's.
+    private static boolean mayRun(Container container, Path data, Run run) {
+        var origin = container.plan().origin();
+        return origin.owner() instanceof Owner.Trial
+                || origin.hostConfig().files().mounts().stream()
+                        .filter(mount -> mount.source().equals(Volumes.nameOf(data)))
+                        .anyMatch(mount -> VolumeSettings.of(mount.volumeLabels())
+                                .text(run.label())
+                                .equals(run.command()));
+    }
+
+    private List<Container> candidates(Path data, Run run) {
         return users.of(data).stream()
+                .filter(container -> mayRun(container, data, run))
                 .filter(container -> !VolumeUsers.isPaused(container))
                 // Without its network, a trial's health check may never pass.
                 .filter(container -> container.plan().origin().owner() instanceof Owner.Trial

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Fetches backups for this node, to replace a volume or to try them. An interrupt cancels a call.
@@ -86,6 +87,12 @@ public final class VolumeRestores {
     ///
     /// @throws IOException if they are of no use, with the reason
     public void verify(List<VolumeOrder.Check> checks) throws IOException, InterruptedException {
+        VolumeOrder.Check tried = checks.stream()
+                .filter(check -> !check.trial().services().isEmpty())
+                .findFirst()
+                .orElseThrow(
+                        () -> new IOException(
+                                "no service may run the check: give the labels io.panal.backup.load and .check to the same service, and try again"));
         try (Workplace work = Workplace.in(root, commands)) {
             Map<String, Path> data = new LinkedHashMap<>();
             for (VolumeOrder.Check check : checks) {
@@ -104,11 +111,11 @@ public final class VolumeRestores {
                     .toList();
             try (Trials.Running trial = trials.start(services, data)) {
                 var steps = new TrialSteps(containers, commands, trial, work.note());
-                Path first = data.values().iterator().next();
+                Path first = Objects.requireNonNull(data.get(tried.source().volume()));
                 if (Files.exists(first.resolveSibling(DUMP))) {
-                    steps.load(first, checks.getFirst().trial().load(), first.resolveSibling(DUMP));
+                    steps.load(first, tried.trial().load(), first.resolveSibling(DUMP));
                 }
-                steps.check(first, checks.getFirst().command());
+                steps.check(first, tried.command());
             }
         }
     }

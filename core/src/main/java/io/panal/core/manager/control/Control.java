@@ -42,7 +42,8 @@ public final class Control {
             case Command.OfUser asked ->
                 UserControl.refusal(asked, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
-                        .orElseGet(() -> apply(asked.command(), turn, members, unclaimed));
+                        .orElseGet(() ->
+                                UserControl.signed(asked, apply(asked.command(), turn, members, unclaimed), turn));
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);

@@ -92,7 +92,7 @@ final class FileControl {
     /// The services whose volumes name a secret as their repository.
     private static Stream<Service> backedUpTo(Id<?> secret, View view) {
         return view.volumes().all().stream()
-                .filter(volume -> view.secretOfLabel(VolumeSettings.of(volume).repository(), volume.labels())
+                .filter(volume -> view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
                         .filter(found -> found.id().equals(secret))
                         .isPresent())
                 .flatMap(volume -> view.servicesMounting(volume.name()).stream());

@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.Stacks;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Certificate;
@@ -12,6 +13,8 @@ import io.panal.core.model.Meta;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteLink;
+import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Settings;
@@ -51,9 +54,39 @@ final class RouteControl {
         }
         return unreachable(spec, view)
                 .or(() -> portHolder(spec, self, view))
+                .or(() -> ambiguity(spec, self, view))
                 .or(() -> wrongSecret(spec, view))
                 .or(() -> tooMany(routes.size(), self, view))
                 .or(() -> secondClaim(spec, self, view));
+    }
+
+    /// A deployer may have taken a name in the stack before an administrator writes it for something outside.
+    private static Optional<String> ambiguity(ServiceSpec spec, Id<Service> self, View view) {
+        List<String> known = view.services().find(self).stream()
+                .flatMap(service -> ambiguousNames(service.spec(), view))
+                .toList();
+        return ambiguousNames(spec, view)
+                .filter(name -> !known.contains(name))
+                .findFirst()
+                .map(name -> "a label could mean %1$s or a deployer's %2$s_%1$s: write %2$s_%1$s, or remove that"
+                        .formatted(name, Stacks.of(spec.labels())));
+    }
+
+    private static Stream<String> ambiguousNames(ServiceSpec spec, View view) {
+        String prefix = Stacks.of(spec.labels()) + "_";
+        return Stream.concat(
+                Settings.SERVICE_SECRETS.stream()
+                        .flatMap(label -> spec.settings().find(label).stream())
+                        .filter(name -> view.secretNamed(name).isPresent()
+                                && view.secretNamed(prefix + name)
+                                        .filter(Secret::isOfDeployer)
+                                        .isPresent()),
+                RouteLink.ASKS
+                        .namesOf(spec)
+                        .filter(name -> view.serviceNamed(name).isPresent()
+                                && view.serviceNamed(prefix + name)
+                                        .filter(Service::isConfined)
+                                        .isPresent()));
     }
 
     private static Optional<String> wrongSecret(ServiceSpec spec, View view) {

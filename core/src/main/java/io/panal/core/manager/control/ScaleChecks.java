@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.ServiceBindings;
 import io.panal.core.model.Label;
 import io.panal.core.model.ScalePolicy;
 import io.panal.core.model.Scaling;
@@ -40,6 +41,7 @@ final class ScaleChecks {
         }
         return view.services().all().stream()
                 .filter(other -> other.spec().extensions().dependsOn().containsKey(spec.name()))
+                .filter(other -> ServiceBindings.reaches(other, spec))
                 .findFirst()
                 .map(other -> cannotWake(other.spec().name(), spec.name()));
     }

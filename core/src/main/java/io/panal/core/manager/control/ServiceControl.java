@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
@@ -44,15 +45,11 @@ final class ServiceControl {
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
         Service service = Service.created(command.id(), spec, revision.id(), turn.now());
         service = spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service;
-        return stored(deployed(service, command.deployment(), turn), revision, turn, unclaimed);
+        return stored(deployed(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
-    private static Service deployed(Service service, Optional<Deployment> by, Turn turn) {
-        boolean isConfined = service.deployment().filter(Deployment::isConfined).isPresent();
-        return by.map(deployment -> isConfined
-                        ? deployment.withAuthor(new Deployment.Author(
-                                deployment.author().map(Deployment.Author::name).orElse(""), true))
-                        : deployment)
+    private static Service deployed(Service service, Optional<Deployment> by, boolean isRollback, Turn turn) {
+        return by.map(deployment -> ServiceBindings.bound(service, deployment, isRollback, turn.view()))
                 .map(deployment -> VolumeWriters.deployed(service, deployment, turn.view()))
                 .orElse(service);
     }
@@ -124,7 +121,7 @@ final class ServiceControl {
                 && revision.id().equals(service.revision());
         boolean switches = ScaleChecks.switches(service, command, next);
         boolean isKept = isOnlyCount || (switches && next.spec().equals(service.spec()));
-        next = deployed(isKept ? service : next, command.deployment(), turn);
+        next = deployed(isKept ? service : next, command.deployment(), false, turn);
         next = switches ? next.switchedTo(spec.replicas(), turn.now()) : next;
         next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.awakenedForUpdate(turn.now()) : next;
         Response response = stored(next, revision, turn, unclaimed);
@@ -182,7 +179,7 @@ final class ServiceControl {
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
         Service reverted = deployed(
-                again(service.reverted(previous.get(), revision.id(), status), turn), command.deployment(), turn);
+                again(service.reverted(previous.get(), revision.id(), status), turn), command.deployment(), true, turn);
         Optional<String> reason =
                 ScaleChecks.refusal(reverted, turn.view()).or(() -> VolumeWriters.refusal(reverted, turn.view()));
         if (reason.isPresent()) {

@@ -2,6 +2,7 @@ package io.panal.core.manager.control;
 
 import io.panal.core.access.Deployer;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Secret;
 import io.panal.core.model.User;
 import io.panal.core.model.UserAuthority;
 import io.panal.core.store.Kind;
@@ -77,11 +78,7 @@ final class UserControl {
             case Command.CreateNetwork create -> deployer.refusalToCreate(create.spec());
             case Command.RemoveNetwork remove ->
                 view.networks().find(remove.id()).flatMap(deployer::refusalToUse);
-            case Command.CreateSecret create ->
-                deployer.refusalToCreateFile(
-                        create.spec().name(),
-                        create.spec().labels(),
-                        create.spec().data());
+            case Command.CreateSecret create -> deployer.refusalToCreate(create.spec());
             case Command.CreateConfig create ->
                 deployer.refusalToCreateFile(
                         create.spec().name(),
@@ -97,6 +94,14 @@ final class UserControl {
             when isForDeployers(request) -> view.volumeNamed(name).flatMap(deployer::refusalToUse);
             case Command _ -> Optional.of("only an administrator may do this");
         };
+    }
+
+    /// Notes on a new secret that a deployer has chosen its content.
+    static Response signed(Command.OfUser asked, Response response, Turn turn) {
+        if (asked.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
+            turn.view().secrets().find(create.id()).map(Secret::ofDeployer).ifPresent(turn::put);
+        }
+        return response;
     }
 
     /// The others can bring in another volume's data, or send this one's elsewhere.

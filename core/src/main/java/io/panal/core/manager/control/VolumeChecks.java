@@ -64,7 +64,7 @@ final class VolumeChecks {
         for (ContainerSpec.Mount mount : service.spec().mounts()) {
             String secret = VolumeSettings.of(mount.volumeLabels()).repository();
             if (!secret.isEmpty()
-                    && view.secretOfLabel(secret, mount.volumeLabels()).isEmpty()) {
+                    && view.repositoryNamed(secret, mount.volumeLabels()).isEmpty()) {
                 return Optional.of("volume %s: %s".formatted(mount.source(), BackupRuns.lacking(secret)));
             }
         }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Computes a node's orders about volumes from the state.
@@ -82,9 +83,13 @@ final class VolumeOrders {
                                                 check.snapshot()),
                                         check.command(),
                                         new VolumeOrder.Trial(
-                                                writers(volume.name(), node, common),
+                                                writers(
+                                                        volume.name(),
+                                                        service -> check.admits(service) && mayLoad(service, run, view),
+                                                        node,
+                                                        common),
                                                 volume.name(),
-                                                VolumeSettings.of(volume).text(Label.BACKUP_LOAD),
+                                                load(volume.name(), view),
                                                 true)))));
     }
 
@@ -120,22 +125,42 @@ final class VolumeOrders {
             Volume volume, Volume.Backup backup, Id<Node> node, Orders.Common common) {
         return Stream.of(volume.name(), backup.volume())
                 .map(name -> new VolumeOrder.Trial(
-                        writers(name, node, common),
+                        writers(name, service -> mayLoad(service, name, common.view()), node, common),
                         name,
-                        VolumeSettings.of(VolumeClaims.labels(name, common.view()))
-                                .text(Label.BACKUP_LOAD),
+                        load(name, common.view()),
                         backup.isAlone() || !name.equals(volume.name())))
                 .filter(trial -> !trial.load().isEmpty() && !trial.services().isEmpty())
                 .findFirst();
     }
 
+    private static String load(String volume, View view) {
+        return VolumeSettings.of(VolumeClaims.labels(volume, view)).text(Label.BACKUP_LOAD);
+    }
+
+    private static boolean mayLoad(Service service, String volume, View view) {
+        return !VolumeClaims.lacksCommand(service, volume, Label.BACKUP_LOAD, load(volume, view));
+    }
+
+    /// All volumes of a run are in one trial.
+    private static boolean mayLoad(Service service, Volume.Run run, View view) {
+        return view.mounts()
+                .namesOf(service.id())
+                .flatMap(name -> view.volumeNamed(name).stream())
+                .filter(volume -> volume.backups().current().map(Volume.Run::id).equals(Optional.of(run.id())))
+                .allMatch(volume -> mayLoad(service, volume.name(), view));
+    }
+
     /// A task of each service that writes to the volume, or else of those that read it. Jobs would do their work
     /// again, so they come last.
-    private static List<Assignment> writers(String volume, Id<Node> node, Orders.Common common) {
+    private static List<Assignment> writers(
+            String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.Common common) {
         View view = common.view();
         NavigableMap<Integer, List<Task>> byRank = new TreeMap<>();
         for (Mounts.User user : view.mounts().usersOf(volume)) {
             Service service = view.services().require(user.service());
+            if (!isAdmitted.test(service)) {
+                continue;
+            }
             var origin = new Task.Origin(service.id(), user.slots().getFirst(), service.revision(), 0);
             Task task = Task.created(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
                     .boundTo(node);

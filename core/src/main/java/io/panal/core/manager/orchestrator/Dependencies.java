@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
@@ -90,12 +91,18 @@ public final class Dependencies {
         return isPassed
                 ? Optional.empty()
                 : required.entrySet().stream()
-                        .flatMap(entry -> unmet(entry.getKey(), entry.getValue(), view).stream())
+                        .flatMap(
+                                entry -> unmet(
+                                        view.services().require(origin.serviceId()),
+                                        entry.getKey(),
+                                        entry.getValue(),
+                                        view)
+                                        .stream())
                         .findFirst();
     }
 
-    private static Optional<Awaited> unmet(String name, Dependency required, View view) {
-        Optional<Service> service = view.serviceNamed(name);
+    private static Optional<Awaited> unmet(Service asker, String name, Dependency required, View view) {
+        Optional<Service> service = ServiceBindings.find(asker, name, view);
         if (service.isEmpty()) {
             return required.isRequired() ? Optional.of(new Awaited(name, "to be created")) : Optional.empty();
         }
@@ -116,7 +123,7 @@ public final class Dependencies {
     static Optional<Instant> renewed(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
-                .flatMap(entry -> view.serviceNamed(entry.getKey()).stream())
+                .flatMap(entry -> ServiceBindings.find(service, entry.getKey(), view).stream())
                 .flatMap(other -> renewed(other, updated(other), view).stream())
                 .max(Comparator.naturalOrder());
     }

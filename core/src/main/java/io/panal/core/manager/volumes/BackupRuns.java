@@ -3,6 +3,7 @@ package io.panal.core.manager.volumes;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Label;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
@@ -34,7 +35,7 @@ public final class BackupRuns {
 
     /// @param asked the secret's name; if empty, that in the volume's labels
     public static Optional<Secret> repository(String asked, Volume volume, View view) {
-        return view.secretOfLabel(asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels());
+        return view.repositoryNamed(asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels());
     }
 
     /// Why [#repository] has found none.
@@ -47,7 +48,7 @@ public final class BackupRuns {
     }
 
     public static String lacking(String secret) {
-        return "secret %1$s, the repository for backups, does not exist: create it with `docker secret create %1$s FILE`"
+        return "secret %1$s, the repository for backups, does not exist, or is a deployer's: create it with `docker secret create %1$s FILE`"
                 .formatted(secret);
     }
 
@@ -69,9 +70,8 @@ public final class BackupRuns {
         }
         for (Volume each : all) {
             Optional<Volume.Check> check = asked.check()
-                    .map(command -> new Volume.Check(
-                            each.backups().lastGood().orElseThrow().result(),
-                            command.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : command));
+                    .map(command -> check(
+                            volume, each.backups().lastGood().orElseThrow().result(), command, view));
             var run = new Volume.Run(
                     asked.id(),
                     repository(asked.repository(), each, view)
@@ -86,6 +86,19 @@ public final class BackupRuns {
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }
         return Optional.empty();
+    }
+
+    /// Whoever gives a command may enter the present services of this volume, but not always its companions'.
+    private static Volume.Check check(Volume volume, String snapshot, String requested, View view) {
+        String labelled = requested.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : "";
+        return new Volume.Check(
+                snapshot,
+                requested.isEmpty() ? labelled : requested,
+                view.servicesMounting(volume.name()).stream()
+                        .filter(service ->
+                                !VolumeClaims.lacksCommand(service, volume.name(), Label.BACKUP_CHECK, labelled))
+                        .map(Service::revision)
+                        .toList());
     }
 
     /// A check takes the volumes of the last good backup.

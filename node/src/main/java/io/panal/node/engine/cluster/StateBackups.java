@@ -101,7 +101,7 @@ final class StateBackups implements AutoCloseable {
         if (settings.repository().isEmpty()) {
             throw new HttpRefusal(400, "the swarm has no repository for backups: name its secret with --to");
         }
-        Secret secret = view.secretNamed(settings.repository())
+        Secret secret = view.repositoryNamed(settings.repository(), Map.of())
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
         var repository = new SwarmBackups(Repository.of(secret), setup);
         saving.lockInterruptibly();
@@ -123,7 +123,7 @@ final class StateBackups implements AutoCloseable {
 
     /// @param secret a name; false if there is no such secret
     boolean hasWeakPassword(String secret) throws IOException {
-        Optional<Secret> found = swarm.view().secretNamed(secret);
+        Optional<Secret> found = swarm.view().repositoryNamed(secret, Map.of());
         return found.isPresent() && Repository.of(found.get()).hasWeakPassword();
     }
 

@@ -52,7 +52,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         if (secret.isEmpty()) {
             throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
         }
-        return view.secretOfLabel(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
+        return view.repositoryNamed(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
     }
 
     /// Oldest first.
