@@ -19,6 +19,7 @@ import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.Crun;
 import io.panal.containers.plan.Runtimes;
+import io.panal.containers.specification.MountTargets;
 import io.panal.containers.store.Containerd;
 import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.ProcessStatus;
@@ -31,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /// The calls to containerd about a container's task, which holds its first process, and the task's streams.
 final class ContainerTasks {
@@ -77,6 +79,14 @@ final class ContainerTasks {
     ///
     /// @return the process id
     int create(TrackedContainer container) throws IOException {
+        if (container.plan().origin().owner().isConfined()) {
+            WritableLayer files = RootFiles.writable(mounts(container).getFirst());
+            MountTargets.check(
+                    container.plan(),
+                    Stream.concat(Stream.of(files.upper()), files.lower().stream())
+                            .toList(),
+                    container.directory);
+        }
         try {
             return create(container, records.options(container.plan()));
         } catch (ContainersException failed) {

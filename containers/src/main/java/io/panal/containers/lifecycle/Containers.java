@@ -151,9 +151,9 @@ public final class Containers implements AutoCloseable {
         return new RuntimeWatch(containerd, tracked);
     }
 
-    /// The name of a group of tasks that share a shim, for a new one in this slot.
-    public String sharedShim(int slot) {
-        return containerd.shims().next(slot);
+    /// The name of a group of tasks that share a shim, for a new one in this stack and slot.
+    public String sharedShim(String stack, int slot) {
+        return containerd.shims().next(stack, slot);
     }
 
     /// Where containerd listens; monitoring agents ask it directly.

@@ -16,6 +16,11 @@ public sealed interface Owner {
         return this instanceof OfTask || this instanceof Trial;
     }
 
+    /// Whether a deployer has chosen its image and its mounts.
+    default boolean isConfined() {
+        return false;
+    }
+
     default String shim() {
         return "";
     }
@@ -29,10 +34,10 @@ public sealed interface Owner {
     /// It runs a `pre_start` hook.
     ///
     /// @param container id of the task's container
-    record PreStart(String container) implements Owner {}
+    record PreStart(String container, boolean isConfined) implements Owner {}
 
     /// It runs a service's program without a network, on data from a backup.
-    record Trial() implements Owner {}
+    record Trial(boolean isConfined) implements Owner {}
 
     /// It runs a task of the swarm.
     ///
@@ -45,7 +50,8 @@ public sealed interface Owner {
             List<PortConfig> ports,
             Hooks hooks,
             List<Network> networks,
-            String shim)
+            String shim,
+            boolean isConfined)
             implements Owner {
         public OfTask {
             ports = List.copyOf(ports);

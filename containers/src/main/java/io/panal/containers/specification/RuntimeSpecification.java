@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -129,6 +130,15 @@ public record RuntimeSpecification(
         MountPlan.outerFirst(plan.mounts()).forEach(mount -> mount(mounts, mount));
         if (plan.host().init()) {
             mount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
+        }
+        if (plan.origin().owner().isConfined()) {
+            // Another task may put a link into a volume after MountTargets has looked. So the kernel's file
+            // systems come last, and cover whatever such a link has led there.
+            var ordered = mounts.valueStream()
+                    .sorted(Comparator.comparing(mount -> MountTargets.isOfKernel(
+                            Path.of(mount.path("destination").asString()))))
+                    .toList();
+            mounts.removeAll().addAll(ordered);
         }
     }
 

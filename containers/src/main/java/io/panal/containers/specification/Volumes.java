@@ -244,6 +244,19 @@ public final class Volumes {
                 root.resolve(name).resolve(DATA));
     }
 
+    /// The name of a container's first volume with driver options, which can make it a directory of the host.
+    public static Optional<String> firstWithOptions(Container container) throws IOException {
+        for (MountPlan mount : container.plan().mounts()) {
+            if (mount instanceof MountPlan.Volume mounted) {
+                Optional<Volume> volume = at(Path.of(mounted.source()));
+                if (volume.isPresent() && !volume.get().options().isEmpty()) {
+                    return volume.map(Volume::name);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /// The volume whose directory is `data`.
     static Optional<Volume> at(Path data) throws IOException {
         Path folder = data.getParent();

@@ -4,8 +4,10 @@ import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -24,7 +26,7 @@ public final class ShimGroups {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
 
-    private final Group[] open = {new Group(), new Group()};
+    private final Map<Lane, Group> open = new HashMap<>();
 
     /// The newest groups, whose containers may not have started yet.
     private final SequencedMap<String, Group> recent = new LinkedHashMap<>();
@@ -32,6 +34,8 @@ public final class ShimGroups {
     public interface Call<T> {
         T run() throws IOException;
     }
+
+    private record Lane(String stack, boolean isEven) {}
 
     private static final class Group {
         final String name = UUID.randomUUID().toString();
@@ -51,18 +55,22 @@ public final class ShimGroups {
         }
     }
 
-    /// The group for a new task. Neighbouring slots never share one.
-    public synchronized String next(int slot) {
-        int lane = slot % open.length;
-        if (open[lane].given == SIZE || open[lane].hangs()) {
-            open[lane] = new Group();
+    /// The group for a new task. Neither two stacks nor neighbouring slots ever share one.
+    ///
+    /// @param stack empty for the services outside any stack, which only administrators create
+    public synchronized String next(String stack, int slot) {
+        var lane = new Lane(stack, slot % 2 == 0);
+        Group group = open.get(lane);
+        if (group == null || group.given == SIZE || group.hangs()) {
+            group = new Group();
+            open.put(lane, group);
         }
-        open[lane].given++;
-        recent.putLast(open[lane].name, open[lane]);
+        group.given++;
+        recent.putLast(group.name, group);
         if (recent.size() > RECENT_MAX) {
-            recent.pollFirstEntry();
+            open.values().remove(recent.sequencedValues().removeFirst());
         }
-        return open[lane].name;
+        return group.name;
     }
 
     private synchronized Optional<Group> find(String name) {

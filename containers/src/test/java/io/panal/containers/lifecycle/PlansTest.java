@@ -192,7 +192,8 @@ class PlansTest {
                                         "web", PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST)),
                                 ServiceExtensions.Hooks.NONE,
                                 List.of(new Owner.OfTask.Network("n1", "back", "10.0.1.7")),
-                                "shared"),
+                                "shared",
+                                true),
                         request.config(),
                         request.hostConfig(),
                         Map.of()));

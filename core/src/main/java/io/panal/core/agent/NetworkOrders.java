@@ -126,13 +126,14 @@ public record NetworkOrders(
     public record Named(
             String ip,
             List<String> names,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksIpv6) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean lacksIpv6,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope) {
         public Named {
             names = List.copyOf(names);
         }
 
         public Named(String ip, List<String> names) {
-            this(ip, names, false);
+            this(ip, names, false, Optional.empty());
         }
     }
 
@@ -154,7 +155,8 @@ public record NetworkOrders(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> authPorts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Counted> counted) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Counted> counted,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope) {
         public Balanced {
             aliases = List.copyOf(aliases);
             backends = SharedList.copyOf(backends);
@@ -171,11 +173,22 @@ public record NetworkOrders(
                 String vip,
                 List<Backend> backends,
                 List<PortConfig> ports) {
-            this(id, name, aliases, vip, backends, ports, List.of(), List.of(), false, Optional.empty());
+            this(
+                    id,
+                    name,
+                    aliases,
+                    vip,
+                    backends,
+                    ports,
+                    List.of(),
+                    List.of(),
+                    false,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         Balanced withBackends(List<Backend> others) {
-            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted);
+            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope);
         }
 
         public boolean maySleep() {

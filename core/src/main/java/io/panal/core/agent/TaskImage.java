@@ -1,13 +1,32 @@
 package io.panal.core.agent;
 
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
 
 /// An image that a node needs, and the ways to get it.
 ///
 /// @param registryAuth base 64; empty if none
 /// @param managerDigest the image's digest, as in [Revision]
-public record TaskImage(String reference, String registryAuth, String managerDigest) {
-    public static TaskImage of(Revision revision) {
-        return new TaskImage(revision.imageName(), revision.registryAuth(), revision.managerDigest());
+/// @param isConfined whether a deployer has chosen its registry
+public record TaskImage(String reference, String registryAuth, String managerDigest, boolean isConfined) {
+    public TaskImage(String reference, String registryAuth, String managerDigest) {
+        this(reference, registryAuth, managerDigest, false);
+    }
+
+    public static TaskImage of(Service service, Revision revision) {
+        return new TaskImage(
+                revision.imageName(),
+                revision.registryAuth(),
+                revision.managerDigest(),
+                service.deployment().filter(Deployment::isConfined).isPresent());
+    }
+
+    public static TaskImage of(Assignment order) {
+        return new TaskImage(
+                TaskRequests.container(order).image(),
+                order.registryAuth(),
+                order.managerDigest(),
+                order.service().isConfined());
     }
 }

@@ -60,6 +60,11 @@ public final class Caller {
         return CURRENT.get();
     }
 
+    /// Whether this thread answers a user who is no administrator.
+    public static boolean isLimited() {
+        return CURRENT.isBound() && current().limited().isPresent();
+    }
+
     /// Trims an answer, or an element of a list, to what the present caller may see.
     ///
     /// @return empty if that is nothing
@@ -74,8 +79,7 @@ public final class Caller {
 
     /// A few bytes of JSON can become an object of hundreds, so a user's body is measured before it is parsed.
     public static void requireSmall(byte[] json) throws HttpRefusal {
-        if (CURRENT.isBound()
-                && current().limited().isPresent()
+        if (isLimited()
                 && (json.length > BODY_BYTES_MAX
                         || IntStream.range(0, json.length)
                                         .filter(at -> ",{[".indexOf(json[at]) >= 0)

@@ -77,6 +77,11 @@ final class Dialer {
         known.clear();
     }
 
+    /// Whether an administrator has listed this very registry as insecure; a range does not count.
+    boolean isListed(URI registry) {
+        return insecure.named().stream().anyMatch(registry.getAuthority()::equalsIgnoreCase);
+    }
+
     /// Forgets how to reach a host, because this no longer works.
     void forget(String host) {
         known.remove(host);

@@ -133,8 +133,12 @@ public final class RegistryClient implements AutoCloseable {
             throws IOException {
         swarmRegistry.check(host);
         RegistryEndpoint endpoint = transport.endpoint(host);
-        return new RegistrySession(
-                transport, endpoint, new ScopeLogin(transport, endpoint, credentials, scopes), agent);
+        RegistryCredentials login = credentials;
+        if (credentials instanceof RegistryCredentials.Confined confined) {
+            login = confined.login();
+            endpoint = new RegistryEndpoint(endpoint.base(), endpoint.isChecked(), true);
+        }
+        return new RegistrySession(transport, endpoint, new ScopeLogin(transport, endpoint, login, scopes), agent);
     }
 
     /// Ends all requests.

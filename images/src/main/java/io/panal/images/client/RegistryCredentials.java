@@ -37,6 +37,13 @@ public sealed interface RegistryCredentials {
         }
     }
 
+    /// A deployer's login. The registry then cannot send this program to a loopback or link-local address.
+    record Confined(RegistryCredentials login) implements RegistryCredentials {}
+
+    default RegistryCredentials confinedIf(boolean isOfDeployer) {
+        return isOfDeployer ? new Confined(this) : this;
+    }
+
     /// No credentials.
     static RegistryCredentials anonymous() {
         return new Anonymous();

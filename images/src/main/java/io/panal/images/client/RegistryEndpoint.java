@@ -6,7 +6,12 @@ import java.net.URI;
 ///
 /// @param base such as `http://127.0.0.1:5000`
 /// @param isChecked whether its certificate must be valid; false only for [InsecureRegistries]
-record RegistryEndpoint(URI base, boolean isChecked) {
+/// @param isConfined see [RegistryCredentials.Confined]
+record RegistryEndpoint(URI base, boolean isChecked, boolean isConfined) {
+    RegistryEndpoint(URI base, boolean isChecked) {
+        this(base, isChecked, false);
+    }
+
     URI at(String pathAndQuery) {
         return base.resolve(pathAndQuery);
     }

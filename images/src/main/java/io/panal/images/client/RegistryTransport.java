@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.images.outside.AddressRanges;
 import io.panal.images.outside.Outside;
 import io.panal.images.outside.SettingsException;
 import io.panal.images.outside.WebClient;
@@ -73,6 +74,7 @@ final class RegistryTransport implements AutoCloseable {
 
     private HttpResponse<InputStream> exchange(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
             throws IOException {
+        requireAllowed(request.uri(), registry);
         try {
             return web.send(
                     request,
@@ -82,6 +84,41 @@ final class RegistryTransport implements AutoCloseable {
         } catch (IOException failure) {
             throw failed(request, failure);
         } catch (InterruptedException stopped) {
+            throw interrupted();
+        }
+    }
+
+    /// Refuses a loopback or link-local address to which a deployer's registry leads. Programs there, such as a
+    /// cloud's metadata service, trust whoever reaches them.
+    void requireAllowed(URI url, RegistryEndpoint registry) throws IOException {
+        URI base = registry.base();
+        boolean isRegistry =
+                base.getScheme().equals(url.getScheme()) && base.getAuthority().equals(url.getAuthority());
+        // A company's token server may run on this host. Only a server with its certificate gets the request.
+        boolean isCertified = registry.isChecked()
+                && url.getScheme().equals("https")
+                && AddressRanges.address(url.getHost()).isEmpty()
+                && !AddressRanges.isThisHost(url.getHost());
+        if (registry.isConfined() && !isRegistry && !isCertified && !dialer.isListed(base) && isLocal(url)) {
+            throw RegistryException.refused(
+                    "the registry names the loopback or link-local address %.200s: a deployer's registry may only if an administrator lists it in insecure-registries"
+                            .formatted(url.getHost()));
+        }
+    }
+
+    /// The JDK keeps these addresses for 30 s, and connects to one of them.
+    private boolean isLocal(URI url) throws IOException {
+        try {
+            return NameLookup.addresses(url.getHost()).stream()
+                    .anyMatch(address ->
+                            address.isLoopbackAddress() || address.isLinkLocalAddress() || address.isAnyLocalAddress());
+        } catch (RegistryException unknown) {
+            // Behind a proxy, this host may have no name server.
+            if (web.proxies().isUsedFor(url)) {
+                return false;
+            }
+            throw unknown;
+        } catch (InterruptedException _) {
             throw interrupted();
         }
     }

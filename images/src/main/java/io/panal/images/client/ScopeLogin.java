@@ -86,12 +86,13 @@ final class ScopeLogin {
 
     private String token(LoginChallenge challenge) throws IOException {
         URI realm = realm(challenge);
+        transport.requireAllowed(realm, endpoint);
         // The token server gets the password, so it is checked at least as well as its registry.
         boolean isChecked = endpoint.isChecked()
                 || (realm.getScheme().equals("https")
                         && transport.endpoint(realm.getAuthority()).isChecked());
-        HttpResponse<InputStream> response =
-                transport.send(question(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked));
+        HttpResponse<InputStream> response = transport.send(
+                question(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
         try (InputStream body = response.body()) {
             byte[] bytes = body.readNBytes(LARGEST_TOKEN);
             if (response.statusCode() == 401 || response.statusCode() == 403) {

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.panal.images.manifest.Descriptor;
+import io.panal.images.outside.Outside;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +92,52 @@ class RedirectTest {
                     .hasMessageContaining(reason);
         } finally {
             registry.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            401 | WWW-Authenticate | Bearer realm="http://127.0.0.1:%d/"
+            307 | Location         | http://localhost:%d/
+            307 | Location         | http://0.0.0.0:%d/
+            200 | Link             | <http://127.0.0.1:%d/>; rel=next
+            """)
+    void aDeployersRegistryLeadsToNothingElseOnThisHost(int status, String header, String value) throws Exception {
+        var requests = new AtomicInteger();
+        byte[] body = "{\"token\":\"t\",\"tags\":[\"a\"]}".getBytes(StandardCharsets.UTF_8);
+        HttpServer inner = server(exchange -> {
+            requests.incrementAndGet();
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(body);
+        });
+        HttpServer registry = server(exchange -> {
+            exchange.getResponseHeaders()
+                    .set(header, value.formatted(inner.getAddress().getPort()));
+            exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Authorization") ? 200 : status, 0);
+            exchange.getResponseBody().write(body);
+        });
+        try (var client = new RegistryClient("panal-test", List.of(), List.of(), Outside.direct())) {
+            Reference name =
+                    Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
+            Reference plain = Reference.parse("127.0.0.1:" + inner.getAddress().getPort() + "/web");
+            RegistryCredentials deployer = RegistryCredentials.anonymous().confinedIf(true);
+
+            assertThatThrownBy(client.repository(name, deployer, Access.PULL)::tags)
+                    .hasMessageContaining("loopback or link-local");
+            assertThat(requests).hasValue(0);
+
+            assertThat(client.repository(plain, deployer, Access.PULL).tags()).contains("a");
+            if (status == 401) {
+                assertThat(client.repository(name, RegistryCredentials.anonymous(), Access.PULL)
+                                .tags())
+                        .contains("a");
+                client.use(List.of(name.domain()), List.of());
+                assertThat(client.repository(name, deployer, Access.PULL).tags())
+                        .contains("a");
+            }
+        } finally {
+            registry.stop(0);
+            inner.stop(0);
         }
     }
 

@@ -42,12 +42,19 @@ public final class PrivateRoot {
     /// @param mounting runs first, with the host's root; only the work sees what it mounts
     /// @param root     becomes the root
     public static <T> T after(Mounting mounting, Path root, NetworkNamespace.Work<T> work) throws IOException {
+        return withPrivateMounts(() -> {
+            mounting.run();
+            SystemCalls.changeRoot(root);
+            return work.run();
+        });
+    }
+
+    /// Runs work that keeps the host's root. Nobody else sees what it mounts, and its mounts end with it.
+    public static <T> T withPrivateMounts(NetworkNamespace.Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();
             SystemCalls.mount("none", Path.of("/"), "none", PRIVATE_ALL, "");
-            mounting.run();
-            SystemCalls.changeRoot(root);
             return work.run();
         });
     }

@@ -122,7 +122,8 @@ final class LocalTasks implements Closeable {
                         plan.task().names().links(),
                         ownNames(plan),
                         servers,
-                        named.isEmpty() && plan.hasOutsideAccess()));
+                        named.isEmpty() && plan.hasOutsideAccess(),
+                        plan.task().names().stack()));
     }
 
     private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {

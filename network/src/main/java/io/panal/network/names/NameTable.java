@@ -1,5 +1,6 @@
 package io.panal.network.names;
 
+import io.panal.core.agent.NameScope;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostNetwork;
 import io.panal.network.plan.OverlayNetwork;
@@ -17,7 +18,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class NameTable {
     private static final String REVERSE4 = ".in-addr.arpa";
     private static final String REVERSE6 = ".ip6.arpa";
+
+    /// Neither the full name of a stack's service nor a name outside the swarm looks like this.
+    private static final Pattern SHORT_NAME = Pattern.compile("(tasks\\.)?[^._]+");
 
     public static final NameTable EMPTY = new NameTable();
 
@@ -50,8 +57,9 @@ public final class NameTable {
                     .add(address);
         }
 
-        Set<InetAddress> find(String name) {
-            Set<InetAddress> found = services.addresses(name).collect(Collectors.toCollection(LinkedHashSet::new));
+        Set<InetAddress> find(String name, Predicate<NameScope> isSeen) {
+            Set<InetAddress> found =
+                    services.addresses(name, isSeen).collect(Collectors.toCollection(LinkedHashSet::new));
             found.addAll(addresses.getOrDefault(name, Set.of()));
             return found;
         }
@@ -170,16 +178,47 @@ public final class NameTable {
     /// The addresses of a name for a task on these networks, in random order.
     ///
     /// @param name the name in lower case; `name.network` chooses one network
+    /// @param stack the task's stack, as in [TaskNetwork.Names]
     /// @return empty if none of the networks has the name
-    public Optional<List<InetAddress>> addresses(String name, List<String> networkIds) {
+    public Optional<List<InetAddress>> addresses(String name, List<String> networkIds, Optional<String> stack) {
+        // Even within a deployer's stack, no alias takes a share of another service's full name.
+        Optional<List<InetAddress>> ofFullName = name.contains("_")
+                ? first(name, networkIds, (zone, bare) -> zone.find(bare, _ -> false))
+                : Optional.empty();
+        return ofFullName
+                .or(() -> first(name, networkIds, (zone, bare) -> zone.find(bare, isOf(stack))))
+                .or(() -> ofOtherStack(name, networkIds));
+    }
+
+    private static Predicate<NameScope> isOf(Optional<String> stack) {
+        return scope -> stack.map(scope.stack()::equals).orElse(true);
+    }
+
+    /// A visitor of a deployer's network gets its short names only where it can mean no other network: it has
+    /// none, or it names this one.
+    private Optional<List<InetAddress>> ofOtherStack(String name, List<String> networkIds) {
+        // Of the known networks, only the ingress network has no zone.
+        long withNames = networkIds.stream()
+                .filter(id -> zones.containsKey(id) || !networks.contains(id))
+                .count();
+        return first(name, networkIds, (zone, bare) -> {
+            boolean isMeant = (withNames == 1 || !bare.equals(name))
+                    && SHORT_NAME.matcher(bare).matches();
+            return isMeant ? zone.find(bare, NameScope::ownsNetwork) : Set.of();
+        });
+    }
+
+    /// @param lookup gets the name, and then the name without that of the zone's network
+    private Optional<List<InetAddress>> first(
+            String name, List<String> networkIds, BiFunction<Zone, String, Set<InetAddress>> lookup) {
         for (String networkId : networkIds) {
             Optional<Zone> known = zone(networkId);
             if (known.isPresent()) {
                 Zone zone = known.get();
                 String suffix = "." + zone.name().toLowerCase(Locale.ROOT);
-                Set<InetAddress> found = zone.find(name);
+                Set<InetAddress> found = lookup.apply(zone, name);
                 if (found.isEmpty() && name.endsWith(suffix)) {
-                    found = zone.find(name.substring(0, name.length() - suffix.length()));
+                    found = lookup.apply(zone, name.substring(0, name.length() - suffix.length()));
                 }
                 if (!found.isEmpty()) {
                     List<InetAddress> shuffled = new ArrayList<>(found);
@@ -194,9 +233,9 @@ public final class NameTable {
     /// Whether a network is known, and no ready task in it has this name of a service.
     ///
     /// @param name the name in lower case
-    boolean lacksReadyTask(String name, String networkId) {
+    boolean lacksReadyTask(String name, String networkId, Optional<String> stack) {
         return zone(networkId)
-                .filter(zone -> zone.find("tasks." + name).isEmpty())
+                .filter(zone -> zone.find("tasks." + name, isOf(stack)).isEmpty())
                 .isPresent();
     }
 

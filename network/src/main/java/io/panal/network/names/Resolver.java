@@ -81,19 +81,21 @@ public final class Resolver implements Closeable {
     /// @param ownNames names that may lead this task to itself, with its addresses
     /// @param outside whether the task has access to the outside. Without it, the host's servers are not
     ///     asked
+    /// @param stack see [TaskNetwork.Names]
     public record Client(
             Sockets sockets,
             List<String> networkIds,
             List<TaskNetwork.Link> links,
             Map<TaskNetwork.OwnName, List<InetAddress>> ownNames,
             List<UpstreamServers.Server> servers,
-            boolean outside) {
+            boolean outside,
+            Optional<String> stack) {
         /// The task's own addresses, if the name leads to them now.
         private Optional<List<InetAddress>> itself(String name, NameTable table) {
             return ownNames.entrySet().stream()
                     .filter(each -> each.getKey().name().equalsIgnoreCase(name))
                     .filter(each -> each.getKey().isAlways()
-                            || table.lacksReadyTask(name, each.getKey().networkId()))
+                            || table.lacksReadyTask(name, each.getKey().networkId(), stack))
                     .map(Map.Entry::getValue)
                     .findFirst();
         }
@@ -302,11 +304,16 @@ public final class Resolver implements Closeable {
         }
         return client.links().stream()
                 .filter(link -> link.name().equalsIgnoreCase(query.name()))
-                .flatMap(link ->
-                        table.addresses(link.target().toLowerCase(Locale.ROOT), List.of(link.networkId())).stream())
+                .flatMap(
+                        link -> table
+                                .addresses(
+                                        link.target().toLowerCase(Locale.ROOT),
+                                        List.of(link.networkId()),
+                                        client.stack())
+                                .stream())
                 .findFirst()
                 .or(() -> client.itself(query.name(), table))
-                .or(() -> table.addresses(query.name(), client.networkIds()))
+                .or(() -> table.addresses(query.name(), client.networkIds(), client.stack()))
                 .map(addresses -> query.response(addresses, datagram));
     }
 

@@ -1,5 +1,6 @@
 package io.panal.network.names;
 
+import io.panal.core.agent.NameScope;
 import io.panal.network.plan.OverlayNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -8,7 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -23,7 +27,9 @@ record ServiceNames(
         List<OverlayNetwork.Service> services, PMap<String, List<Answer>> answers, PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
     /// The addresses of a name in one service.
-    record Answer(OverlayNetwork.Service service, Set<InetAddress> addresses) {}
+    ///
+    /// @param scope present if the name is a deployer's alias or host name
+    record Answer(OverlayNetwork.Service service, Set<InetAddress> addresses, Optional<NameScope> scope) {}
 
     ServiceNames next(List<OverlayNetwork.Service> next) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(services, next);
@@ -39,9 +45,11 @@ record ServiceNames(
             nextNames = nextNames.minusAll(nameByAddress(removed).keySet());
         }
         for (OverlayNetwork.Service added : change.added()) {
+            Set<String> unique = added.scope().isEmpty() ? Set.of() : uniqueNames(added);
             for (var entry : addressesByName(added).entrySet()) {
+                Optional<NameScope> scope = unique.contains(entry.getKey()) ? Optional.empty() : added.scope();
                 List<Answer> others = nextAnswers.getOrDefault(entry.getKey(), List.of());
-                List<Answer> all = Stream.concat(others.stream(), Stream.of(new Answer(added, entry.getValue())))
+                List<Answer> all = Stream.concat(others.stream(), Stream.of(new Answer(added, entry.getValue(), scope)))
                         .toList();
                 nextAnswers = nextAnswers.plus(entry.getKey(), all);
             }
@@ -51,8 +59,21 @@ record ServiceNames(
     }
 
     /// @param name the name in lower case
-    Stream<InetAddress> addresses(String name) {
-        return answers.getOrDefault(name, List.of()).stream().flatMap(answer -> answer.addresses().stream());
+    /// @param isSeen chooses among the aliases and host names of deployers
+    Stream<InetAddress> addresses(String name, Predicate<NameScope> isSeen) {
+        return answers.getOrDefault(name, List.of()).stream()
+                .filter(answer -> answer.scope().stream().allMatch(isSeen))
+                .flatMap(answer -> answer.addresses().stream());
+    }
+
+    /// The names of the service and of its tasks, which the leader has judged to be its stack's.
+    private static Set<String> uniqueNames(OverlayNetwork.Service service) {
+        return Stream.concat(
+                        Stream.of(service.name(), "tasks." + service.name()),
+                        service.backends().stream()
+                                .flatMap(backend -> backend.names().stream().limit(1)))
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 
     private static Map<String, Set<InetAddress>> addressesByName(OverlayNetwork.Service service) {

@@ -1,5 +1,6 @@
 package io.panal.network.plan;
 
+import io.panal.core.agent.NameScope;
 import io.panal.network.encryption.OverlayKeys;
 import java.net.InetAddress;
 import java.util.List;
@@ -117,7 +118,13 @@ public record OverlayNetwork(
     /// @param vips virtual addresses in this overlay; none for DNS round robin
     /// @param aliases additional names in this overlay
     /// @param backends tasks that may get new connections, in the same order on all nodes
-    public record Service(String name, List<String> aliases, List<String> vips, List<Backend> backends) {
+    /// @param scope empty for an administrator's service, whose names everybody resolves
+    public record Service(
+            String name, List<String> aliases, List<String> vips, List<Backend> backends, Optional<NameScope> scope) {
+        public Service(String name, List<String> aliases, List<String> vips, List<Backend> backends) {
+            this(name, aliases, vips, backends, Optional.empty());
+        }
+
         public Service {
             aliases = List.copyOf(aliases);
             vips = List.copyOf(vips);
@@ -127,7 +134,7 @@ public record OverlayNetwork(
         /// Returns this object if no backend is avoided, so that [ListChange] recognizes it.
         private Service without(Set<String> avoided) {
             List<Backend> others = others(backends, Backend::ip, avoided);
-            return others.size() == backends.size() ? this : new Service(name, aliases, vips, others);
+            return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope);
         }
     }
 

@@ -151,13 +151,15 @@ public record TaskNetwork(
     /// @param extraHosts lines for the hosts file, such as `10.0.0.7 database`
     /// @param links names that only this task knows
     /// @param ownNames names of its service that may lead this task to itself
+    /// @param stack the name of its stack, or "" without one; missing if release 0.2.0 has started it
     public record Names(
             List<String> servers,
             List<String> search,
             List<String> options,
             List<String> extraHosts,
             List<Link> links,
-            @JsonProperty("Own") List<OwnName> ownNames) {
+            @JsonProperty("Own") List<OwnName> ownNames,
+            Optional<String> stack) {
         public static final Names NONE = new Names(List.of(), List.of(), List.of(), List.of());
 
         public Names(List<String> servers, List<String> search, List<String> options, List<String> extraHosts) {
@@ -170,7 +172,7 @@ public record TaskNetwork(
                 List<String> options,
                 List<String> extraHosts,
                 List<Link> links) {
-            this(servers, search, options, extraHosts, links, List.of());
+            this(servers, search, options, extraHosts, links, List.of(), Optional.of(""));
         }
 
         public Names {
@@ -183,7 +185,11 @@ public record TaskNetwork(
         }
 
         public Names withOwn(List<OwnName> names) {
-            return new Names(servers, search, options, extraHosts, links, names);
+            return new Names(servers, search, options, extraHosts, links, names, stack);
+        }
+
+        public Names withStack(String name) {
+            return new Names(servers, search, options, extraHosts, links, ownNames, Optional.of(name));
         }
     }
 

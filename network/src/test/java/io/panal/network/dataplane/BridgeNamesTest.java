@@ -62,7 +62,8 @@ class BridgeNamesTest {
             """)
     void resolvesNamesOnTheClientsNetworks(String name, String addresses) {
         NameTable table = NameTable.EMPTY.next(List.of(), List.of(APP, SIDE), List.of(ONE, TWO));
-        assertThat(table.addresses(name, List.of("app")).stream().flatMap(List::stream))
+        assertThat(table.addresses(name, List.of("app"), Optional.of("")).stream()
+                        .flatMap(List::stream))
                 .extracting(Cidr::shown)
                 .containsExactlyInAnyOrder(addresses == null ? new String[0] : addresses.split(" "));
         assertThat(table.nameOf("3.0.20.10.in-addr.arpa", List.of("app"))).contains("two.app");

@@ -2,8 +2,13 @@ package io.panal.network.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.agent.NameScope;
+import io.panal.core.codec.Codec;
 import io.panal.network.names.NameTable;
 import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskNetwork;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NameTableTest {
@@ -99,11 +105,74 @@ class NameTableTest {
         for (int number = 0; number < 20; number++) {
             for (String name :
                     List.of("s" + number, "tasks.s" + number + ".six", "shared" + number, "t" + number + 0)) {
-                answers.put(name, table.addresses(name, ON_IT).map(Set::copyOf));
+                answers.put(name, table.addresses(name, ON_IT, Optional.of("")).map(Set::copyOf));
             }
             answers.put("vip" + number, table.nameOf(number + ".0.0.10.in-addr.arpa", ON_IT));
             answers.put("task" + number, table.nameOf("0." + number + ".1.10.in-addr.arpa", ON_IT));
         }
         return answers;
+    }
+
+    private static OverlayNetwork.Service ofDeployer(String name, int number, boolean ownsNetwork, String... chosen) {
+        List<String> names = new ArrayList<>(List.of(chosen));
+        names.addFirst(name + ".1.x");
+        return new OverlayNetwork.Service(
+                name,
+                List.of(chosen),
+                List.of(),
+                List.of(new OverlayNetwork.Backend("10.0.0." + number, names)),
+                Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)));
+    }
+
+    @ParameterizedTest(name = "stack {0} in {1} asks for {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            blog | shared      | blog_db        | 1
+            blog | shared      | tasks.blog_db  | 1
+            blog | shared      | blog_db.shared | 1
+            blog | shared      | blog_db.1.x    | 1
+            blog | shared      | db             | 1
+            blog | shared      | web            | ''
+            blog | shared      | shop_web       | 2
+            shop | shared      | db             | 2
+            shop | back shared | blog_db        | 1
+            shop | back shared | example.test   | 3
+            edge | back shared | blog_db        | 1
+            edge | back shared | db             | ''
+            edge | back shared | db.back        | 3
+            edge | back shared | tasks.shop_web | 3
+            ''   | back        | db             | 3
+            ''   | back        | blog_db        | ''
+            ''   | back        | example.test   | ''
+            """)
+    void aDeployersNamesNeverAnswerForAnotherStack(String stack, String networks, String name, String expected) {
+        String[] chosen = {"web", "db", "Blog_DB", "blog_db.shared", "blog_db.1.x", "example.test"};
+        NameTable names = NameTable.EMPTY.next(
+                List.of(
+                        Hosts.overlay(
+                                "shared",
+                                "shared",
+                                List.of(
+                                        ofDeployer("blog_db", 1, false, "db"),
+                                        ofDeployer("shop_web", 2, false, chosen))),
+                        Hosts.overlay("back", "back", List.of(ofDeployer("shop_web", 3, true, chosen)))),
+                List.of(),
+                List.of());
+
+        assertThat(names.addresses(name, List.of(networks.split(" ")), Optional.of(stack)))
+                .isEqualTo(
+                        expected.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(List.of(InetAddress.ofLiteral("10.0.0." + expected))));
+    }
+
+    @Test
+    void aTaskFromBeforeTheUpgradeKeepsTheNamesOfItsStack() {
+        NameTable names = NameTable.EMPTY.next(
+                List.of(overlay(List.of(ofDeployer("blog_db", 1, false, "db")))), List.of(), List.of());
+        var previous = Codec.JSON.read("{}".getBytes(StandardCharsets.UTF_8), TaskNetwork.Names.class);
+        var present = Codec.BINARY.read(Codec.BINARY.write(TaskNetwork.Names.NONE), TaskNetwork.Names.class);
+
+        assertThat(names.addresses("db", ON_IT, previous.stack())).isPresent();
+        assertThat(names.addresses("db", ON_IT, present.stack())).isEmpty();
     }
 }

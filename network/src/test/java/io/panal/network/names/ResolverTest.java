@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,8 @@ class ResolverTest {
 
     private Resolver.Sockets task(String id) throws IOException {
         Resolver.Sockets sockets = Resolver.Sockets.openHere();
-        resolver.serve(id, new Resolver.Client(sockets, List.of(), List.of(), Map.of(), List.of(), false));
+        resolver.serve(
+                id, new Resolver.Client(sockets, List.of(), List.of(), Map.of(), List.of(), false, Optional.empty()));
         return sockets;
     }
 

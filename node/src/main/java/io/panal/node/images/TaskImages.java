@@ -52,16 +52,16 @@ public final class TaskImages implements TaskWork.ImageSource {
     @Override
     public String ensure(TaskImage requested) throws IOException, InterruptedException {
         if (requested.managerDigest().isEmpty()) {
-            return ensure(requested.reference(), requested.registryAuth());
+            return ensure(requested.reference(), requested);
         }
         Reference tag = reference(requested.reference());
-        if (obtain(tag, requested.registryAuth()).isEmpty()) {
+        if (obtain(tag, requested).isEmpty()) {
             return tag.storeName();
         }
         String pinned = tag.name() + "@" + requested.managerDigest();
         Optional<StoredImage> local = store.findWhole(tag.storeName());
         if (local.isEmpty()) {
-            return ensure(pinned, requested.registryAuth());
+            return ensure(pinned, requested);
         }
         // A registry that is down must not replace what it gave this node by the manager's older copy.
         boolean isPulled = store.has(tag.name() + "@" + local.get().digest());
@@ -69,7 +69,7 @@ public final class TaskImages implements TaskWork.ImageSource {
             return tag.storeName();
         }
         Reference managers = reference(pinned);
-        boolean isUsable = obtain(managers, requested.registryAuth()).isEmpty()
+        boolean isUsable = obtain(managers, requested).isEmpty()
                 && store.find(managers.storeName())
                         .filter(other -> architecture(other).equals(architecture(local.get())))
                         .isPresent();
@@ -83,7 +83,7 @@ public final class TaskImages implements TaskWork.ImageSource {
     /// Provides an image like dockerd: a stored digest is not requested again; a tag is, and the stored
     /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
     /// An image's id means that image on this node, and no registry is asked for it.
-    public String ensure(String text, String registryAuth) throws IOException, InterruptedException {
+    private String ensure(String text, TaskImage requested) throws IOException, InterruptedException {
         if (text.matches("sha256:[0-9a-f]{64}")) {
             return store.list().stream()
                     .filter(image -> image.configuration().id().equals(text))
@@ -92,7 +92,7 @@ public final class TaskImages implements TaskWork.ImageSource {
                     .lastingName();
         }
         Reference name = reference(text);
-        Optional<String> refusal = obtain(name, registryAuth);
+        Optional<String> refusal = obtain(name, requested);
         if (refusal.isPresent() && !store.has(name.storeName())) {
             throw new IOException("No such image: %s (%s)".formatted(name.familiar(), refusal.get()));
         }
@@ -110,7 +110,7 @@ public final class TaskImages implements TaskWork.ImageSource {
     /// Pulls an image, unless its digest is here.
     ///
     /// @return why that failed; empty if it did not
-    private Optional<String> obtain(Reference name, String registryAuth) throws IOException, InterruptedException {
+    private Optional<String> obtain(Reference name, TaskImage requested) throws IOException, InterruptedException {
         String key = name.storeName();
         if (name.digest().isPresent() && isHere(name.digest().get(), key)) {
             return Optional.empty();
@@ -121,7 +121,7 @@ public final class TaskImages implements TaskWork.ImageSource {
             Lookup response = responses.get(key);
             if (response == null || !response.isFresh()) {
                 Stopwatch asked = Stopwatch.started();
-                Optional<String> refusal = refusal(name, registryAuth);
+                Optional<String> refusal = refusal(name, requested);
                 // A slow failure counts from its end, or each task that has waited for it would wait for its own.
                 response = new Lookup(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
                 responses.put(key, response);
@@ -146,9 +146,10 @@ public final class TaskImages implements TaskWork.ImageSource {
         return other.isPresent();
     }
 
-    private Optional<String> refusal(Reference name, String registryAuth) {
+    private Optional<String> refusal(Reference name, TaskImage requested) {
         try {
-            Puller.Order order = new Puller.Order(name, RegistryAuth.read(registryAuth));
+            Puller.Order order = new Puller.Order(
+                    name, RegistryAuth.read(requested.registryAuth()).confinedIf(requested.isConfined()));
             Origin registry = local.registry(order);
             if (name.digest().isEmpty()) {
                 PulledImage _ = local.pull(order, registry, _ -> {});

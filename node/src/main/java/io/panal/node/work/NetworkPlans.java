@@ -1,6 +1,7 @@
 package io.panal.node.work;
 
 import io.panal.containers.plan.NamesPlan;
+import io.panal.core.access.Stacks;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.ContainerSpec;
@@ -134,7 +135,8 @@ final class NetworkPlans {
                 service.backends().stream()
                         .flatMap(backend -> withIpv6(backend.ip(), backend.lacksIpv6() ? List.of() : ipv6)
                                 .map(ip -> new OverlayNetwork.Backend(ip, names(backend))))
-                        .toList());
+                        .toList(),
+                service.scope());
     }
 
     /// Whether a virtual address of IPv6 would lead to none of its tasks.
@@ -151,7 +153,8 @@ final class NetworkPlans {
                 List.of(),
                 withIpv6(container.ip(), container.lacksIpv6() ? List.of() : ipv6)
                         .map(ip -> new OverlayNetwork.Backend(ip, List.of(names.getFirst())))
-                        .toList());
+                        .toList(),
+                container.scope());
     }
 
     /// The task's own name comes first, because reverse lookups return it.
@@ -221,7 +224,8 @@ final class NetworkPlans {
                         .toList(),
                 order.hostPorts().stream().map(NetworkPlans::hostPort).toList(),
                 reachesOutside(order, orders),
-                names.withOwn(ownNames(order, orders)));
+                names.withOwn(ownNames(order, orders))
+                        .withStack(Stacks.of(order.service().labels())));
     }
 
     /// The names of the service for a task with a health check, which may call one of them before the task is

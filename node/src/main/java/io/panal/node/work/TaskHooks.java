@@ -97,7 +97,8 @@ final class TaskHooks {
         abandoned.add(id);
         List<String> running = new ArrayList<>();
         for (Container container : containers.list()) {
-            boolean isHook = container.plan().origin().owner().equals(new Owner.PreStart(id));
+            boolean isHook = container.plan().origin().owner() instanceof Owner.PreStart hook
+                    && hook.container().equals(id);
             if (container.state().isRunning() && (isHook || container.id().equals(id))) {
                 running.add(container.id());
             }
@@ -115,7 +116,7 @@ final class TaskHooks {
         var prepared = new ContainerCreation.Prepared(
                 id,
                 "%s.pre_start.%s".formatted(task.name(), id.substring(0, 12)),
-                new Owner.PreStart(task.id()),
+                new Owner.PreStart(task.id(), task.origin().owner().isConfined()),
                 hook.image().isEmpty() ? task.image() : hook.image(),
                 Optional.of(task.host().network()),
                 Optional.of(task.host().names()),

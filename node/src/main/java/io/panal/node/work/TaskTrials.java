@@ -54,7 +54,7 @@ public record TaskTrials(ContainerServices host, TaskWork.ImageSource images, Ta
 
         void start(Assignment order, Map<String, Path> data) throws IOException, InterruptedException {
             ContainerSpec spec = TaskRequests.container(order);
-            String image = images.ensure(new TaskImage(spec.image(), order.registryAuth(), order.managerDigest()));
+            String image = images.ensure(TaskImage.of(order));
             CreateContainer task =
                     TaskRequests.of(order, here.node(), here.description().get());
             List<MountPlan> mounts = new ArrayList<>(files.write(order, spec));
@@ -72,7 +72,7 @@ public record TaskTrials(ContainerServices host, TaskWork.ImageSource images, Ta
             var prepared = new ContainerCreation.Prepared(
                     id,
                     "%s.trial.%.12s".formatted(order.service().name(), id),
-                    new Owner.Trial(),
+                    new Owner.Trial(order.service().isConfined()),
                     image,
                     Optional.empty(),
                     Optional.empty(),

@@ -13,6 +13,7 @@ import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
+import io.panal.core.access.Stacks;
 import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
@@ -265,8 +266,7 @@ public final class TaskWork implements AutoCloseable {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         try {
-            String image = images.ensure(
-                    new TaskImage(TaskRequests.container(order).image(), order.registryAuth(), order.managerDigest()));
+            String image = images.ensure(TaskImage.of(order));
             Assignment hooked = withHookImages(order);
             volumes.await(order.volumes());
             if (order.service().isConfined()) {
@@ -316,8 +316,11 @@ public final class TaskWork implements AutoCloseable {
             before.add(
                     hook.image().isEmpty()
                             ? hook
-                            : hook.from(images.ensure(
-                                    new TaskImage(hook.image(), hasLogin ? order.registryAuth() : "", ""))));
+                            : hook.from(images.ensure(new TaskImage(
+                                    hook.image(),
+                                    hasLogin ? order.registryAuth() : "",
+                                    "",
+                                    order.service().isConfined()))));
         }
         return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
     }
@@ -338,7 +341,10 @@ public final class TaskWork implements AutoCloseable {
                 order.hostPorts(),
                 order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
                 attached.map(NetworkWork.Attached::networks).orElse(List.of()),
-                order.mayShareShim() ? containers.sharedShim(order.slot()) : "");
+                order.mayShareShim()
+                        ? containers.sharedShim(Stacks.of(order.service().labels()), order.slot())
+                        : "",
+                order.service().isConfined());
         var created = creation.create(
                 request,
                 new ContainerCreation.Prepared(

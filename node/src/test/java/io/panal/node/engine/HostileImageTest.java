@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.lifecycle.FileArchive;
+import io.panal.containers.plan.Owner;
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.CreateContainer;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarWriter;
+import io.panal.node.host.ContainerCreation;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -340,5 +345,55 @@ class HostileImageTest extends OnOneEngine {
 
         assertThat(host.docker.run("build", "-q", context.toString()).toString())
                 .contains("at most 100 archives");
+    }
+
+    /// Creates a deployer's container with an empty volume at the target.
+    private static String confined(String steps, String target) throws Exception {
+        String image = image(steps.replace("; ", "\n"));
+        String id = ContainerCreation.newId();
+        String request = """
+                {"Image":"%s","Cmd":["sh","-c","while read a place b; do echo $place; done </proc/mounts"],
+                 "NetworkingConfig":{},
+                 "HostConfig":{"NetworkMode":"none","Mounts":[{"Type":"volume","Source":"v%s","Target":"%s"}]}}
+                """.formatted(image, id, target);
+        var _ = new ContainerCreation(host.services)
+                .create(
+                        HostRequests.read(request, CreateContainer.class).body(),
+                        new ContainerCreation.Prepared(
+                                id, id, new Owner.Trial(true), image, Optional.empty(), Optional.empty(), List.of()));
+        return id;
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            RUN ln -s /dev /data                                    | /data        | leads to /dev
+            RUN mkdir /a && ln -s ../b /a/c && ln -s ./dev /b       | /a/c/marker  | leads to /dev
+            VOLUME /dev/marker                                      | /data        | leads to /dev
+            RUN ln -s /dev/marker /link; VOLUME /link               | /data        | leads to /dev
+            RUN ln -s data /data                                    | /data        | more than 255
+            """)
+    void aDeployersMountsStayOffTheKernelsFiles(String steps, String target, String reason) throws Exception {
+        String id = confined(steps, target);
+
+        assertThatThrownBy(() -> host.containers.start(id)).hasMessageContaining(reason);
+    }
+
+    @Test
+    void aLinkThatComesIntoAVolumeAfterTheCreationCountsToo() throws Exception {
+        String id = confined("VOLUME /data", "/data/inner");
+        String outer =
+                must("inspect", "-f", "{{range .Mounts}}{{if eq .Destination \"/data\"}}{{.Source}}{{end}}{{end}}", id);
+        Files.createSymbolicLink(Path.of(outer, "inner"), Path.of("/dev/marker"));
+
+        assertThatThrownBy(() -> host.containers.start(id)).hasMessageContaining("leads to /dev");
+    }
+
+    @Test
+    void aDeployersMountFollowsOtherLinksAndComesBeforeTheKernels() throws Exception {
+        String id = confined("RUN mkdir /real && ln -s real /data; VOLUME /dev/shm", "/data/dev");
+
+        assertThat(host.containers.start(id)).isTrue();
+        assertThat(host.containers.await(id)).isZero();
+        assertThat(must("logs", id).lines()).containsSubsequence("/real/dev", "/proc", "/dev", "/dev/shm", "/dev/shm");
     }
 }

@@ -59,7 +59,8 @@ class SharedImagesTest {
     private static List<Future<String>> ensureAtOnce(List<SharingCluster.Member> members, String image) {
         List<Future<String>> fetched = new ArrayList<>();
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            members.forEach(member -> fetched.add(scope.submit(() -> member.images.ensure(image, ""))));
+            members.forEach(
+                    member -> fetched.add(scope.submit(() -> member.images.ensure(new TaskImage(image, "", "")))));
         }
         return fetched;
     }
@@ -87,7 +88,7 @@ class SharedImagesTest {
         for (SharingCluster.Member member : others) {
             assertWhole(member, image, NAME + "@" + image.digest());
         }
-        assertThat(builder.images.ensure(pinned, "")).isEqualTo(NAME + "@" + image.digest());
+        assertThat(builder.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(NAME + "@" + image.digest());
     }
 
     @Test
@@ -95,7 +96,8 @@ class SharedImagesTest {
         SharingCluster.Member builder = town.join("builder");
         StoredImage image = builder.build(NAME);
 
-        assertThat(builder.images.ensure(image.configuration().id(), "")).isIn(image.names());
+        assertThat(builder.images.ensure(new TaskImage(image.configuration().id(), "", "")))
+                .isIn(image.names());
     }
 
     @Test
@@ -133,7 +135,7 @@ class SharedImagesTest {
                         town.identity("curious"), lender, new SharingProtocol.Question(image.digest(), 0)))
                 .hasMessageContaining("the leader has not allowed node curious");
         SharingCluster.Member curious = town.join("curious");
-        assertThatThrownBy(() -> curious.images.ensure(NAME + "@" + image.digest(), ""))
+        assertThatThrownBy(() -> curious.images.ensure(new TaskImage(NAME + "@" + image.digest(), "", "")))
                 .hasMessageContaining("No such image");
     }
 
@@ -152,7 +154,7 @@ class SharedImagesTest {
                 idle.add(new Socket(InetAddress.getLoopbackAddress(), builder.port));
             }
 
-            assertThat(wanting.images.ensure(pinned, "")).isEqualTo(pinned);
+            assertThat(wanting.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(pinned);
         } finally {
             for (Socket socket : idle) {
                 socket.close();
@@ -188,7 +190,7 @@ class SharedImagesTest {
 
             assertThat(wanting.unpackedFiles()).isLessThan(layers.size());
             assertThat(wanting.store.list()).isEmpty();
-            assertThat(wanting.images.ensure(name, "")).isEqualTo(name + ":latest");
+            assertThat(wanting.images.ensure(new TaskImage(name, "", ""))).isEqualTo(name + ":latest");
         }
     }
 
@@ -247,7 +249,7 @@ class SharedImagesTest {
             String pinned = name + "@" + image.digest();
             town.order(pinned);
 
-            assertThat(wanting.images.ensure(pinned, "")).isEqualTo(pinned);
+            assertThat(wanting.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(pinned);
 
             assertWhole(wanting, image, pinned);
             assertThat(layers).allMatch(layer -> town.registryTurns(layer.digest()) == 1);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.ImageBudget;
@@ -90,7 +91,8 @@ class SwarmRegistryTest {
         StoredImage image = push(pushing);
 
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pulling}) {
-            assertThat(member.images.ensure(name(member) + ":latest", "")).isEqualTo(name(member) + ":latest");
+            assertThat(member.images.ensure(new TaskImage(name(member) + ":latest", "", "")))
+                    .isEqualTo(name(member) + ":latest");
             assertThat(member.store.find(name(member) + ":latest").orElseThrow().digest())
                     .isEqualTo(image.digest());
             assertThat(ask(member, "POST", "app/blobs/uploads/").statusCode()).isEqualTo(403);
@@ -216,7 +218,7 @@ class SwarmRegistryTest {
             StoredImage image = push(keeper, keeper.build("app", version, 1));
             digests.add(image.digest());
             layers.add(keeper.store.layers(image).getFirst().digest());
-            String _ = worker.images.ensure(name(worker) + "@" + image.digest(), "");
+            String _ = worker.images.ensure(new TaskImage(name(worker) + "@" + image.digest(), "", ""));
         }
         worker.store.tag(name(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
         var _ = worker.local.pull(

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.panal.core.Hashes;
 import io.panal.core.access.Operation;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -262,6 +264,90 @@ class UsersIT {
                 () -> assertThat(panal("otto", "service ps --no-trunc bank_old").must())
                         .contains("Rejected", "volume bank_old"));
         panal("otto", "service rm bank_old").must();
+    }
+
+    /// Starts a service of the stack with which its name begins, and returns the name of its task.
+    private String started(String user, String name, String options) {
+        shell(
+                        "docker -c %s service create -d --name %s -l com.docker.stack.namespace=%s --constraint node.hostname==three --stop-grace-period 1s --entrypoint sleep %s %s 9999"
+                                .formatted(user, name, name.substring(0, name.indexOf('_')), options, managers.image()))
+                .must();
+        Eventually.asserted(
+                () -> assertThat(panal("root", "service ps --no-trunc --format {{.CurrentState}}{{.Error}} " + name)
+                                .must())
+                        .startsWith("Running"));
+        return panal("root", "service ps --no-trunc --format {{.Name}}.{{.ID}} " + name)
+                .must();
+    }
+
+    @Test
+    void aDeployerEntersNoTaskWhoseVolumeWasMadeWithOptions() {
+        place.inside("three", "mkdir -p /srv/bound/marker").must();
+        place.docker(
+                        "three",
+                        "volume",
+                        "create",
+                        "-o",
+                        "type=none",
+                        "-o",
+                        "o=bind",
+                        "-o",
+                        "device=/srv/bound",
+                        "bank_bound")
+                .must();
+        String task = started(
+                "root",
+                "bank_bound",
+                "--mount src=bank_bound,dst=/data,volume-label=com.docker.stack.namespace=bank,volume-label=io.panal.volume.pin=false");
+
+        assertThat(shell("docker -c otto exec %s ls /data".formatted(task)).err())
+                .contains("has driver options");
+        assertThat(shell("docker -c otto cp %s:/data - || true".formatted(task)).must())
+                .doesNotContain("marker");
+        assertThat(shell("docker -c boss exec %s ls /data".formatted(task)).must())
+                .contains("marker");
+        panal("root", "service rm bank_bound").must();
+    }
+
+    @Test
+    void aDeployersHostNameAndAliasAnswerOnlyToItsStack() {
+        String posing = started("otto", "bank_posing", "--hostname edge_db --network name=bank_web,alias=edge_api");
+        String proxy = started("root", "edge_proxy", "--network bank_web --dns 127.0.0.1");
+        String known =
+                "docker exec %s sh -c 'for name in edge_db edge_api bank_posing; do if curl -sv -m 2 $name 2>&1 | grep -q Trying; then echo $name; fi; done'";
+
+        Eventually.is(
+                "in the stack",
+                "edge_db\nedge_api\nbank_posing",
+                () -> shell(known.formatted(posing)).must());
+        assertThat(shell(known.formatted(proxy)).must()).isEqualTo("bank_posing");
+        panal("root", "service rm bank_posing edge_proxy").must();
+    }
+
+    @Test
+    void neitherManagerNorNodeFollowsADeployersRegistryToItsLoopback() throws IOException {
+        var registry = HttpServer.create(new InetSocketAddress(place.host(), 0), 0);
+        registry.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"http://127.0.0.1:9/marker\"");
+                exchange.sendResponseHeaders(401, -1);
+            }
+        });
+        registry.start();
+        try {
+            String address = place.host() + ":" + registry.getAddress().getPort();
+            assertThat(shell("docker -c otto login -u a -p b " + address).err()).contains("loopback or link-local");
+            shell(
+                            "docker -c otto service create -d --name bank_led -l com.docker.stack.namespace=bank --restart-condition none %s/web"
+                                    .formatted(address))
+                    .must();
+            Eventually.asserted(() -> assertThat(
+                            panal("otto", "service ps --no-trunc bank_led").must())
+                    .contains("loopback or link-local"));
+            panal("otto", "service rm bank_led").must();
+        } finally {
+            registry.stop(0);
+        }
     }
 
     private static void awaitEnd(HttpResponse<InputStream> open) {

@@ -164,7 +164,8 @@ class GuardsTest {
                                 resolver.resolve(spec, users).routes(),
                                 List.of(1, 8080),
                                 replaced.contains(spec.name()),
-                                counted))
+                                counted,
+                                Optional.empty()))
                         .toList(),
                 new NetworkOrders.Https(
                         "thumb",

@@ -169,9 +169,8 @@ final class VolumeOrders {
 
     private static List<TaskImage> images(Volume volume, View view) {
         return VolumeClaims.users(volume.name(), view).stream()
-                .map(service -> view.revisions().require(service.revision()))
-                .filter(revision -> revision.spec().containerSpec().isPresent())
-                .map(TaskImage::of)
+                .filter(service -> service.spec().taskTemplate().containerSpec().isPresent())
+                .map(service -> TaskImage.of(service, view.revisions().require(service.revision())))
                 .distinct()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.endpoints;
 
+import io.panal.core.agent.NameScope;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
@@ -10,6 +11,7 @@ import io.panal.core.agent.Pages;
 import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -228,7 +230,10 @@ final class Mesh {
         Stream<Named> guests = view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
                 .map(guest -> new Named(
-                        address(guest.attachment()), guest.attachment().aliases(), lacksIpv6(guest.attachment())));
+                        address(guest.attachment()),
+                        guest.attachment().aliases(),
+                        lacksIpv6(guest.attachment()),
+                        Optional.empty()));
         return Stream.concat(guests, starting.values().stream()).collect(Collectors.toUnmodifiableList());
     }
 
@@ -242,7 +247,7 @@ final class Mesh {
         names.addFirst(name(service, task));
         // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
         if (task.status().hasProcess() || hostname(service, task, view).isPresent()) {
-            starting.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment)));
+            starting.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment), scope(service)));
             hasStartingChanged = true;
         }
     }
@@ -359,7 +364,14 @@ final class Mesh {
                         : service.spec()
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
-                                .map(policy -> new NetworkOrders.Counted(policy.maySleep() && !service.isStopped())));
+                                .map(policy -> new NetworkOrders.Counted(policy.maySleep() && !service.isStopped())),
+                scope(service));
+    }
+
+    private Optional<NameScope> scope(Service service) {
+        String stack = service.spec().labels().getOrDefault(Deployment.STACK, "");
+        boolean ownsNetwork = stack.equals(network.spec().labels().get(Deployment.STACK));
+        return service.deployment().filter(Deployment::isConfined).map(_ -> new NameScope(stack, ownsNetwork));
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.

@@ -39,16 +39,19 @@ public final class BuiltImages {
 
     private final LocalImages local;
     private final TaskWork.ImageSource nodes;
-    private final BiPredicate<Reference, String> isInRegistry;
+    private final BiPredicate<Reference, TaskImage> isInRegistry;
     private final Path scratch;
 
     /// Registries limit the number of questions.
     private final Set<TaskImage> published = ConcurrentHashMap.newKeySet();
 
-    /// @param isInRegistry gets a name and its login
+    /// @param isInRegistry gets a name, and the image with its login
     /// @param scratch a directory that is cleared at the daemon's start
     public BuiltImages(
-            LocalImages local, TaskWork.ImageSource nodes, BiPredicate<Reference, String> isInRegistry, Path scratch) {
+            LocalImages local,
+            TaskWork.ImageSource nodes,
+            BiPredicate<Reference, TaskImage> isInRegistry,
+            Path scratch) {
         this.local = local;
         this.nodes = nodes;
         this.isInRegistry = isInRegistry;
@@ -62,7 +65,7 @@ public final class BuiltImages {
         Map<TaskImage, Boolean> running = new LinkedHashMap<>();
         for (Service service : view.services().all()) {
             running.merge(
-                    TaskImage.of(view.revisions().require(service.revision())),
+                    TaskImage.of(service, view.revisions().require(service.revision())),
                     view.tasksOf(service.id()).stream()
                             .anyMatch(task -> task.status().state() == TaskState.RUNNING),
                     Boolean::logicalOr);
@@ -85,7 +88,7 @@ public final class BuiltImages {
             throws IOException, InterruptedException, InvalidReferenceException {
         Reference name = Reference.parse(requested.reference()).taggedByDefault();
         if (published.contains(requested)
-                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, requested.registryAuth()))) {
+                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, requested))) {
             published.add(requested);
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.consensus.link.ByteStream;
+import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Operation;
 import io.panal.core.api.HostRequests;
 import io.panal.core.api.TaskNames;
@@ -42,6 +43,9 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
 
+    /// Marks a request that needs the role deploy, from a user who is no administrator.
+    private static final String OF_DEPLOYER = "X-Panal-Deployer";
+
     private static final int COMMANDS_KEPT = 1000;
     private static final int PIECE_BYTES = 32 << 10;
 
@@ -76,6 +80,19 @@ public final class RemoteTasks {
                         .flatMap(containers::find)
                         .filter(container -> !container.isOfTask())
                         .isEmpty();
+    }
+
+    /// The manager has judged the spec, but only this node knows the options of a volume that was made beforehand.
+    public void requireOpenToCaller(Call call) throws IOException {
+        if (call.exchange().header(OF_DEPLOYER).isEmpty() || !call.names().containsKey("name")) {
+            return;
+        }
+        Optional<String> volume = Volumes.firstWithOptions(containers.require(call.name("name")));
+        if (volume.isPresent()) {
+            throw new HttpRefusal(
+                    403,
+                    "volume %s has driver options: only an administrator may enter its tasks".formatted(volume.get()));
+        }
     }
 
     private static boolean isOfTask() {
@@ -199,6 +216,9 @@ public final class RemoteTasks {
                 || exchange.header("Transfer-Encoding").isPresent();
         var head = new StringBuilder("%s %s HTTP/1.1\r\nHost: docker\r\n".formatted(exchange.method(), target));
         head.append("%s: %s\r\n".formatted(Caller.HEADER, Caller.current().name()));
+        if (Caller.isLimited() && Caller.current().operation().orElseThrow().right() == Operation.Right.DEPLOY) {
+            head.append(OF_DEPLOYER + ": true\r\n");
+        }
         exchange.header("Content-Type").ifPresent(type -> head.append("Content-Type: %s\r\n".formatted(type)));
         exchange.header("Upgrade").ifPresent(protocol -> head.append("Upgrade: %s\r\n".formatted(protocol)));
         head.append("Connection: %s\r\n".formatted(isUpgrade ? "Upgrade, close" : "close"));

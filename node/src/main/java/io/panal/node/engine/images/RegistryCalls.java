@@ -1,8 +1,10 @@
 package io.panal.node.engine.images;
 
+import io.panal.core.agent.TaskImage;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.client.RegistryException;
@@ -40,16 +42,18 @@ public final class RegistryCalls {
     /// @throws HttpRefusal if neither has it
     public Puller.Resolved resolve(Reference name, String registryAuth) throws IOException {
         try {
-            return puller.resolve(new Puller.Order(name, credentials(registryAuth)));
+            return puller.resolve(
+                    new Puller.Order(name, credentials(registryAuth).confinedIf(Caller.isLimited())));
         } catch (RegistryException failure) {
             return services.resolve(name).orElseThrow(() -> Refusals.of(failure));
         }
     }
 
     /// Whether a registry answers for an image.
-    public boolean has(Reference name, String registryAuth) {
+    public boolean has(Reference name, TaskImage image) {
         try {
-            Puller.Resolved _ = puller.resolve(new Puller.Order(name, credentials(registryAuth)));
+            Puller.Resolved _ = puller.resolve(
+                    new Puller.Order(name, credentials(image.registryAuth()).confinedIf(image.isConfined())));
             return true;
         } catch (IOException _) {
             return false;
@@ -83,7 +87,9 @@ public final class RegistryCalls {
         String host = server.replaceFirst("^https?://", "").replaceFirst("/.*$", "");
         boolean hub = host.isEmpty() || host.equals("index." + Reference.DEFAULT_DOMAIN);
         try {
-            registries.ping(hub ? "registry-1." + Reference.DEFAULT_DOMAIN : host, RegistryAuth.of(body));
+            registries.ping(
+                    hub ? "registry-1." + Reference.DEFAULT_DOMAIN : host,
+                    RegistryAuth.of(body).confinedIf(Caller.isLimited()));
         } catch (RegistryException failure) {
             throw Refusals.of(failure);
         }

@@ -1,0 +1,153 @@
+package io.panal.containers.specification;
+
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.HostFiles;
+import io.panal.containers.plan.MountPlan;
+import io.panal.images.archive.FileNames;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.PrivateRoot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/// Keeps the mounts of a deployer's container off `/`, `/dev`, `/proc` and `/sys`, whose files the runtime trusts.
+///
+/// The leader judges only the text of a target. This follows its links as the runtime will: in the container's
+/// files, and in the mounts before it.
+public final class MountTargets {
+    private static final Path ROOT = Path.of("/");
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final List<Path> OF_KERNEL = List.of(Path.of("/dev"), Path.of("/proc"), Path.of("/sys"));
+    private static final int STEPS_MAX = 255;
+
+    private final List<Mounted> mounted = new ArrayList<>();
+
+    /// @param place the path in the container, without links
+    /// @param source the path on the host; empty if the mount contains no links
+    private record Mounted(Path place, Optional<Path> source) {}
+
+    private MountTargets(Path files) {
+        mounted.add(new Mounted(ROOT, Optional.of(files)));
+    }
+
+    /// Call it just before the runtime, because hooks and `docker cp` write to a container that has not started.
+    ///
+    /// @param layers the directories of the container's layers, topmost first
+    /// @param directory the directory of the container's own files
+    /// @throws ContainersException if a target leads to a forbidden place
+    public static void check(ContainerPlan plan, List<Path> layers, Path directory) throws IOException {
+        Path files = Files.createDirectories(directory.resolve("targets"));
+        boolean _ = PrivateRoot.withPrivateMounts(() -> {
+            HostMounts.mountLayers(layers, files);
+            new MountTargets(files).addAll(plan, directory);
+            return true;
+        });
+    }
+
+    static boolean isOfKernel(Path path) {
+        return OF_KERNEL.stream().anyMatch(path.normalize()::startsWith);
+    }
+
+    /// Keeps the order of [RuntimeSpecification].
+    private void addAll(ContainerPlan plan, Path directory) throws IOException {
+        for (Path place : OF_KERNEL) {
+            if (link(place).isPresent()) {
+                throw refused(place.toString(), "is a link");
+            }
+        }
+        for (String name : HostFiles.NAMES) {
+            add("/etc/" + name, Optional.empty());
+        }
+        for (MountPlan mount : MountPlan.outerFirst(plan.mounts())) {
+            if (!isGranted(mount)) {
+                add(mount.target(), source(mount, directory));
+            }
+        }
+        if (plan.host().init()) {
+            add(InitProgram.INSIDE, Optional.empty());
+        }
+    }
+
+    /// Only an administrator gets such a text past the leader, which does not see the image's anonymous volumes.
+    private static boolean isGranted(MountPlan mount) {
+        Path target = Path.of(mount.target());
+        return target.equals(SHARED_MEMORY)
+                || (isOfKernel(target) && !(mount instanceof MountPlan.Volume volume && volume.anonymous()));
+    }
+
+    private static Optional<Path> source(MountPlan mount, Path directory) {
+        return switch (mount) {
+            case MountPlan.Bind bind -> Optional.of(Path.of(bind.source()));
+            case MountPlan.Volume volume -> Optional.of(VolumeMounts.source(volume, directory));
+            case MountPlan.Image image -> Optional.of(ImageMounts.place(image, directory));
+            case MountPlan.Memory _ -> Optional.empty();
+        };
+    }
+
+    private void add(String target, Optional<Path> source) throws IOException {
+        Deque<String> names = new ArrayDeque<>(names(target));
+        Path place = ROOT;
+        for (int step = 0; !names.isEmpty(); step++) {
+            if (step == STEPS_MAX) {
+                throw refused(target, "leads through more than %d names".formatted(STEPS_MAX));
+            }
+            String name = names.removeFirst();
+            Path next =
+                    name.matches("\\.{0,2}") ? place.resolve(name).normalize() : place.resolve(FileNames.path(name));
+            if (isOfKernel(next)) {
+                throw refused(target, "leads to " + next);
+            }
+            Optional<String> link = link(next);
+            if (link.isEmpty()) {
+                place = next;
+            } else {
+                names(link.get()).reversed().forEach(names::addFirst);
+                place = link.get().startsWith("/") ? ROOT : place;
+            }
+        }
+        if (place.equals(ROOT)) {
+            throw refused(target, "leads to /");
+        }
+        mounted.add(new Mounted(place, source));
+    }
+
+    private static List<String> names(String path) {
+        return List.of(path.split("/", -1));
+    }
+
+    /// The text of the link at a path whose directories are no links; empty if there is no link.
+    private Optional<String> link(Path path) throws IOException {
+        Mounted top = mounted.reversed().stream()
+                .filter(mount -> path.startsWith(mount.place()))
+                .findFirst()
+                .orElseThrow();
+        if (top.source().isEmpty() || path.equals(top.place())) {
+            return Optional.empty();
+        }
+        Path below = ROOT.resolve(path.subpath(top.place().getNameCount(), path.getNameCount()));
+        try (FileHandle source = FileHandle.inside(top.source().get(), "/");
+                FileHandle file = source.below(FileNames.bytes("." + FileNames.text(below)))) {
+            return Optional.of(FileNames.text(file.link()));
+        } catch (KernelException failed) {
+            // readlinkat(2) on a handle also says ENOENT if the file is no link.
+            if (failed.error() != KernelException.ENOTDIR) {
+                failed.unless(KernelException.ENOENT);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static ContainersException refused(String target, String reason) {
+        return ContainersException.invalid(
+                "the mount target %.200s %s in the container: only an administrator's service may mount there"
+                        .formatted(target, reason));
+    }
+}
