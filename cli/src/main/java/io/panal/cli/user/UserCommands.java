@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands behind `user`, and `whoami`.
 public final class UserCommands {
-    private static final List<String> NAMES = List.of("add", "ls", "rm", "update");
+    private static final List<String> NAMES = List.of("add", "ca", "ls", "rm", "update");
     private static final int USUAL_TASKS = 100;
     private static final ListKind LISTING = new ListKind(
             "*user.userContext",
@@ -114,6 +114,15 @@ public final class UserCommands {
                                         options(false),
                                         CommandUsage.Arity.ONE),
                                 UserCommands::add);
+                    case "ca" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal user ca",
+                                        "[OPTIONS]",
+                                        "Display and rotate the CA by which users know the managers",
+                                        "--rotate   Replace the CA at once; every user then needs the new certificate\n",
+                                        CommandUsage.Arity.NONE),
+                                UserCommands::authority);
                     case "update" ->
                         new Subcommand.Leaf(
                                 CommandUsage.of(
@@ -158,6 +167,21 @@ public final class UserCommands {
         JsonObject user = JsonObject.empty();
         grant(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
         storeWithNewKey(arguments, session, user, RequestPath.of(Operation.USER_CREATE, arguments.operand(0)));
+        return 0;
+    }
+
+    private static int authority(Arguments arguments, Session session) throws CommandFailure, IOException {
+        JsonObject authority = arguments.isOn("rotate")
+                ? session.engine().post(RequestPath.of(Operation.USER_CA_ROTATE), null)
+                : session.engine().get(Operation.USER_CA);
+        session.out().println(authority.text("Certificate").strip());
+        if (arguments.isOn("rotate")) {
+            session.err().print("""
+                    Users keep their keys, but need this certificate. Each saves it as ca.pem, and runs:
+                      cp ca.pem "$(docker context inspect -f '{{.Storage.TLSPath}}' CONTEXT)/docker/"
+                    Or make a new file with `panal user update NAME --new-key >FILE`.
+                    """);
+        }
         return 0;
     }
 

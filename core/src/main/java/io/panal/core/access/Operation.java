@@ -49,6 +49,8 @@ public enum Operation {
     REBALANCE_PLAN("GET /panal/rebalance/plan", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     REBALANCE_LIST("GET /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     USER_LIST("GET /panal/users", Right.ADMIN, Subject.NONE, Place.CLUSTER),
+    USER_CA("GET /panal/user-ca", Right.ADMIN, Subject.NONE, Place.HOST),
+    USER_CA_ROTATE("POST /panal/user-ca/rotate", Right.ADMIN, Subject.NONE, Place.HOST),
     USER_OPEN("POST /panal/users/open", Right.ADMIN, Subject.NONE, Place.HOST),
     USER_CREATE("POST /panal/users/{name}/create", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     USER_INSPECT("GET /panal/users/{name}", Right.ADMIN, Subject.NONE, Place.CLUSTER),

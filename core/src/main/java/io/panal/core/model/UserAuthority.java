@@ -21,6 +21,10 @@ public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate,
                 Stream.concat(hosts.stream(), more.stream()).distinct().toList());
     }
 
+    public UserAuthority withKeyOf(UserAuthority next) {
+        return new UserAuthority(id, meta, next.certificate, next.key, hosts);
+    }
+
     @Override
     public UserAuthority stamped(Meta stamp) {
         return new UserAuthority(id, stamp, certificate, key, hosts);

@@ -44,7 +44,12 @@ public final class AuditLog {
     private static final String REFUSALS = "refused.log";
     private static final String CHANGES = "audit.log";
 
+    private static final Duration READING_INTERVAL = Duration.ofHours(1);
+
+    private record Reading(String user, String key, String from, int version) {}
+
     private final Path directory;
+    private final Map<Reading, Deadline> readings = new HashMap<>();
     private final Map<String, Integer> changes = new HashMap<>();
     private final Deque<AuditLine> waiting = new ArrayDeque<>();
     private final Map<String, Integer> refusals = new HashMap<>();
@@ -69,6 +74,17 @@ public final class AuditLog {
     /// Whether a user must wait before the next change, because no line about a change is left out.
     synchronized boolean isOverBudget(String user) {
         return !minute.isOver() && changes.getOrDefault(user, 0) >= CHANGES_A_MINUTE;
+    }
+
+    /// Adds one line an hour for each reader, because clients such as the dashboard poll.
+    ///
+    /// @param version differs if what was read has changed, which gets a line at once
+    synchronized void addReading(AuditLine line, int version) {
+        readings.values().removeIf(Deadline::isOver);
+        var reading = new Reading(line.user(), line.key(), line.from(), version);
+        if (readings.putIfAbsent(reading, Deadline.after(READING_INTERVAL)) == null) {
+            add(line);
+        }
     }
 
     synchronized void add(AuditLine line) {

@@ -172,6 +172,12 @@ public final class Caller {
         changed = next.object().isEmpty() ? new ChangedFields(changed.object(), changed.stack(), next.fields()) : next;
     }
 
+    /// An administrator's `GET /swarm` contains the join tokens.
+    boolean asksForTokens() {
+        return operation().equals(Optional.of(Operation.SWARM_INSPECT))
+                && limited().isEmpty();
+    }
+
     boolean isAudited() {
         return operation()
                 .map(Operation::isAudited)
@@ -216,7 +222,7 @@ public final class Caller {
                 name(),
                 key,
                 from,
-                action(),
+                asksForTokens() && status == 200 ? "swarm.join-tokens" : action(),
                 Printable.line(changed.object(), NAME_MAX),
                 Printable.line(changed.stack(), NAME_MAX),
                 changed.fields(),

@@ -65,7 +65,7 @@ public final class Gate {
     /// For the daemon's own sockets. Only a manager records their requests.
     public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
-        Optional<View> view = caller.isAudited() ? state.copy() : Optional.empty();
+        Optional<View> view = caller.isAudited() || caller.asksForTokens() ? state.copy() : Optional.empty();
         caller.isWritten = view.isEmpty();
         if (view.isPresent()) {
             // Both must be read before they are gone.
@@ -262,7 +262,14 @@ public final class Gate {
     }
 
     private void write(Caller caller, int status) {
-        if (!caller.isWritten
+        if (!caller.isWritten && caller.asksForTokens() && status == 200) {
+            audit.addReading(
+                    caller.line(status),
+                    state.copy()
+                            .flatMap(View::cluster)
+                            .map(swarm -> swarm.authority().joinTokens())
+                            .hashCode());
+        } else if (!caller.isWritten
                 && (caller.isAudited() || caller.isDenied || status == 401 || status == 403 || status == 429)) {
             audit.add(caller.line(status));
         }

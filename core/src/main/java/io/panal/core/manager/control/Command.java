@@ -214,7 +214,9 @@ public sealed interface Command {
     record PutUser(User user, long version) implements Command {}
 
     /// Stores the authority; if there is one, only adds the hosts to it.
-    record PutUserAuthority(UserAuthority authority) implements Command {}
+    ///
+    /// @param replaced the certificate of an authority that gives way to this one, and passes its hosts on
+    record PutUserAuthority(UserAuthority authority, Optional<String> replaced) implements Command {}
 
     /// A command of a user who is no administrator. The leader judges it by the state that it would change.
     record OfUser(Id<User> user, Command command) implements Command {}

@@ -45,6 +45,9 @@ final class UserControl {
     static Response put(Command.PutUserAuthority command, Turn turn) {
         turn.put(turn.view()
                 .userAuthority()
+                .map(stored -> command.replaced().equals(Optional.of(stored.certificate()))
+                        ? stored.withKeyOf(command.authority())
+                        : stored)
                 .orElse(command.authority())
                 .withHosts(command.authority().hosts()));
         return Responses.done(UserAuthority.ID);

@@ -44,14 +44,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Who is asking, the port for users, and the audit log of all nodes. Docker has none of these requests.
+/// Who is asking, the port for users, and the audit log of all managers. Docker has none of these requests.
 public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, AuditLog audit) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int LINES_MAX = 5_000;
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
-
-    /// In a swarm of at most so many, workers are asked too, because they may have been managers.
-    private static final int FEW_NODES = 20;
 
     /// @param problems why lines may be missing
     private record Lines(List<AuditLine> lines, List<String> problems) {}
@@ -59,6 +56,8 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     public void routes(Router router) {
         router.on("GET", "/panal/whoami", AccessCalls::whoami)
                 .on("POST", "/panal/users/open", this::open)
+                .on("GET", "/panal/user-ca", this::showAuthority)
+                .on("POST", "/panal/user-ca/rotate", this::rotateAuthority)
                 .on("GET", "/panal/audit", this::gather)
                 .on("GET", "/panal/audit/own", call -> JsonBodies.json(call, 200, localLines(call.query())));
     }
@@ -86,11 +85,7 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 .userAuthority()
                 .filter(known -> known.hosts().containsAll(hosts))
                 .isEmpty()) {
-            var made = Certificates.authority("Panal managers");
-            var command = new Command.PutUserAuthority(new UserAuthority(
-                    UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts));
-            var outcome = new ApiResult.Submit(command, _ -> new ApiResult.Answered(200, Optional.empty()))
-                    .outcome(swarm.submit(command));
+            var outcome = putAuthority(hosts, Optional.empty());
             if (outcome.status() != 200) {
                 JsonBodies.respond(call, outcome);
                 return;
@@ -105,12 +100,48 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 200,
                 Map.of(
                         "Certificate",
-                        swarm.view().userAuthority().orElseThrow().certificate(),
+                        certificate(),
                         "Host",
                         "tcp://"
                                 + new NodeAddresses.HostPort(
                                         hosts.isEmpty() ? swarm.membership().nodeAddress() : hosts.getFirst(),
                                         User.PORT)));
+    }
+
+    /// @param replaced see [Command.PutUserAuthority]
+    private ApiResult.Answered putAuthority(List<String> hosts, Optional<String> replaced) throws IOException {
+        var made = Certificates.authority("Panal managers");
+        var command = new Command.PutUserAuthority(
+                new UserAuthority(
+                        UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts),
+                replaced);
+        return new ApiResult.Submit(command, _ -> new ApiResult.Answered(200, Optional.empty()))
+                .outcome(swarm.submit(command));
+    }
+
+    private String certificate() throws IOException {
+        return swarm.view()
+                .userAuthority()
+                .orElseThrow(() -> new HttpRefusal(404, "this swarm has never had users, so it has no CA for them"))
+                .certificate();
+    }
+
+    private void showAuthority(Call call) throws IOException {
+        JsonBodies.json(call, 200, Map.of("Certificate", certificate()));
+    }
+
+    private void rotateAuthority(Call call) throws IOException {
+        String previous = certificate();
+        var outcome = putAuthority(List.of(), Optional.of(previous));
+        if (outcome.status() != 200) {
+            JsonBodies.respond(call, outcome);
+            return;
+        }
+        if (certificate().equals(previous)) {
+            throw new HttpRefusal(503, "the leader's release cannot replace this CA: upgrade all managers first");
+        }
+        boolean _ = port.follow();
+        showAuthority(call);
     }
 
     private static int count(Query query) throws HttpRefusal {
@@ -143,16 +174,14 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
                 problems);
     }
 
-    /// Needs no leader for this node's own lines.
+    /// Needs no leader for this node's own lines. Workers are not asked, because they could invent any line.
     private void gather(Call call) throws IOException {
         View view = swarm.copy().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
         Lines here = localLines(call.query());
         String self = swarm.membership().nodeId();
         String target = "/panal/audit/own"
                 + call.exchange().target().substring(call.exchange().path().length());
-        List<Node> nodes = view.nodes().all().stream()
-                .filter(node -> node.isManager() || (view.nodes().size() <= FEW_NODES && !node.isDown()))
-                .toList();
+        List<Node> nodes = view.nodes().all().stream().filter(Node::isManager).toList();
         List<AuditLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
