@@ -32,9 +32,11 @@ const plain = require('http').createServer({ maxHeaderSize: 65536 }, (request, a
     if (request.url === '/text') return answer.writeHead(200, { 'content-type': 'text/html', server: 'web' }).end('text '.repeat(9000));
     if (request.url === '/auth' && /^user=ana(;|$)/.test(request.headers.cookie)) return answer.writeHead(202, { 'x-user': 'ana', 'set-cookie': ['session=renewed', 'seen=1'] }).end();
     if (request.url === '/auth') return answer.writeHead(401, { 'set-cookie': ['a=1', 'b=2'] }).end(JSON.stringify(request.headers) + '.'.repeat(request.headers['x-dots'] ?? 50000) + 'sign in');
+    if (request.url === '/switch') return answer.writeHead(101, { connection: 'upgrade', upgrade: 'example' }).end();
     if (request.url === '/endless') return answer.write('first line\n');
     request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
 });
+plain.on('connect', (request, socket) => socket.end('HTTP/1.1 200 OK\r\n\r\n'));
 plain.on('upgrade', (request, socket) => {
     const accept = crypto.createHash('sha1').update(request.headers['sec-websocket-key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11').digest('base64');
     socket.write(`HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`);

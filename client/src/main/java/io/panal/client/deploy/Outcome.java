@@ -6,6 +6,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.core.access.Operation.Verb;
 import io.panal.core.model.PortConfig;
+import io.panal.core.route.GuardChanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,14 +41,15 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
         }
     }
 
-    /// What the daemon says about the addresses of a service's ports. [VolumeNotes] has told its other warnings.
-    List<String> portWarnings() {
+    /// What the daemon says about guards and the addresses of ports. [VolumeNotes] has told its other warnings.
+    List<String> warnings() {
         List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
                 .map(port -> PortConfig.addressIn(port.text("Name")))
                 .filter(address -> !address.isEmpty())
                 .toList();
         return response.texts("Warnings").stream()
-                .filter(warning -> addresses.stream().anyMatch(warning::contains))
+                .filter(warning -> warning.startsWith(GuardChanges.WARNING)
+                        || addresses.stream().anyMatch(warning::contains))
                 .map(warning -> "Warning: " + step.subject() + ": " + warning)
                 .toList();
     }

@@ -244,7 +244,7 @@ public final class StackDeployment {
             case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> "Removing ";
         };
         session.out().println(verb + step.subject());
-        warn(done.portWarnings());
+        warn(done.warnings());
     }
 
     private static boolean needsAnotherPass(List<Outcome> outcomes) {

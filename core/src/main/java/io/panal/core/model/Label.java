@@ -48,6 +48,7 @@ public interface Label {
     /// and the key in PEM format. The certificate must cover all host names of the service.
     Setting<String> HTTPS_CERTIFICATE = label("https.certificate", SECRET_NAME, DEPLOYER, SERVICE);
     /// Lists the networks that may use the routes: `192.0.2.0/24, 2001:db8::/32`. Other clients get status 403.
+    /// So do [the swarm's nodes](guards.md#nodes-as-clients), unless the list has their single addresses.
     Setting<RouteRule> HTTPS_ALLOW = label(
                     "https.allow", RouteLabels.NETWORKS.<RouteRule>map(RouteRule.Allow::new), DEPLOYER, SERVICE)
             .needs(HTTPS);
@@ -83,6 +84,11 @@ public interface Label {
     /// with gzip. It does not compress server-sent events.
     Setting<Boolean> HTTPS_COMPRESS =
             label("https.compress", BOOLEAN, DEPLOYER, SERVICE).orElse("false").needs(HTTPS);
+    /// With `true`, clients may open [tunnels](guards.md#tunnels): `CONNECT`, and an `Upgrade` to other protocols
+    /// than WebSocket. No guard sees what they send through a tunnel.
+    /// The label also holds for routes from Traefik's labels.
+    Setting<Boolean> HTTPS_TUNNELS =
+            label("https.tunnels", BOOLEAN, DEPLOYER, SERVICE).orElse("false");
     /// The most tasks. Every service that scales needs this label.
     Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
     /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while

@@ -18,11 +18,13 @@ import java.util.stream.Stream;
 /// @param host the host name in lower case; `*.example.com` stands for one more label
 /// @param path whole segments such as `/api/v1`; empty for all paths that no other route has. `/api*` also covers
 ///     `/apiary`, and `/api$` covers nothing below it
+/// @param allowsTunnels see [Label#HTTPS_TUNNELS]; not a rule, because nodes of 0.2.0 could not read a new one
 public record Route(
         String host,
         String path,
         int port,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RouteRule> rules,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean allowsTunnels) {
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+(/?(?<=.)[*$])?");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
@@ -75,11 +77,15 @@ public record Route(
 
     /// A route without rules.
     public Route(String host, String path, int port) {
-        this(host, path, port, List.of());
+        this(host, path, port, List.of(), false);
     }
 
     public Route withRules(List<RouteRule> others) {
-        return new Route(host, path, port, others);
+        return new Route(host, path, port, others, allowsTunnels);
+    }
+
+    public Route withTunnels(boolean areAllowed) {
+        return new Route(host, path, port, rules, areAllowed);
     }
 
     /// @throws IllegalArgumentException with a message for the user

@@ -1,6 +1,7 @@
 package io.panal.core.route;
 
 import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.RouteLink;
@@ -74,7 +75,14 @@ public record RouteResolver(HttpsSettings settings, BiFunction<RouteLink, String
                             "clients get 503, because the auth service %s is not found: deploy it, or write its full name"
                                     .formatted(name.substring(UNKNOWN.length())))
                     .orElse("");
-            return new RouteClaim(routes, claim.isOfTraefik(), problem, claim.routers());
+            boolean allowsTunnels = spec.settings().value(Label.HTTPS_TUNNELS);
+            return new RouteClaim(
+                    routes.stream()
+                            .map(route -> route.withTunnels(allowsTunnels))
+                            .toList(),
+                    claim.isOfTraefik(),
+                    problem,
+                    claim.routers());
         } catch (IllegalArgumentException wrong) {
             return claim.refused(String.valueOf(wrong.getMessage()));
         }

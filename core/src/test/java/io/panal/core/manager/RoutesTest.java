@@ -322,4 +322,20 @@ class RoutesTest {
         assertThat(plan(Duration.ofDays(100)).obtain()).isEmpty();
         assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
     }
+
+    @Test
+    void aChangeOfAGuardNamesTheNodesThatLackIt() {
+        String labels = ", \"Labels\": {\"io.panal.https\": \"a.test:80\", \"io.panal.https.allow\": \"192.0.2.7\"}";
+        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        FakeNode away = cluster.settle().nodes.get(new Id<Node>("node2"));
+        away.isUp = false;
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(cluster.update(web, FakeCluster.replicated("web", 2, "web:1", labels))
+                        .toString())
+                .contains("the new guards do not reach %s now".formatted(away.description.hostname()));
+        assertThat(cluster.update(web, FakeCluster.replicated("web", 3, "web:1", labels)))
+                .isInstanceOfSatisfying(
+                        Response.Done.class, done -> assertThat(done.warnings()).isEmpty());
+    }
 }

@@ -70,6 +70,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     public void start(WatchedHost host, SwarmNode node) {
+        host.proxy().watch(node::session, () -> around);
         var all = host.checks(node, () -> around);
         all.put(Kind.DAEMON, () -> ofEngine.get());
         var checks = new HostChecks(all, node::reportConditions);

@@ -16,6 +16,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Next;
+import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
@@ -167,6 +168,12 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// As [#waitsFor], without a change that goes as it should.
     public Optional<String> problem() {
         return Optional.of(membership.status().problem()).filter(text -> !text.isEmpty());
+    }
+
+    /// The state of this node's session with the leader.
+    public NodeFacts.Session session() {
+        NodeFacts.Session without = restored.getCount() > 0 ? NodeFacts.Session.SEEKING : NodeFacts.Session.STOPPED;
+        return membership.inside().map(active -> active.heard().session()).orElse(without);
     }
 
     /// Tells the leader if this host's conditions have changed.

@@ -413,4 +413,102 @@ class UsersIT {
                         .must())
                 .isEqualTo("/var/lib/panal/audit/refused.log");
     }
+
+    @Test
+    void afterARotationUsersNeedTheNewAuthorityAndKeepTheirKeys() {
+        add("far", "--view blog --address " + place.address("three"));
+        String previous = panal("root", "user ca").must();
+        assertThat(panal("ana", "user ca --rotate").err()).contains("only an administrator");
+        shell("panal -c boss user ca --rotate >ca.pem").must();
+        try {
+            assertThat(shell("cat ca.pem").must())
+                    .isEqualTo(panal("root", "user ca").must())
+                    .isNotEqualTo(previous);
+            Eventually.asserted(
+                    () -> assertThat(shell("docker -c far service ls").err()).contains("unknown authority"));
+            shell(
+                            "cp ca.pem \"$(docker context inspect -f '{{.Storage.TLSPath}}' far)/docker/\"; docker -c far service ls")
+                    .must();
+        } finally {
+            shell("for keys in contexts/tls/*/docker; do cp ca.pem $keys; done").must();
+        }
+        assertThat(panal("boss", "audit --user boss").must()).containsPattern("user.ca-rotate +ok");
+    }
+
+    @Test
+    void eachReaderOfTheJoinTokensGetsOneLine() {
+        add("reader", "--admin");
+        String lines = "audit --json --user reader --user ana -f action=swarm.join-tokens";
+        shell("for _ in 1 2 3; do docker -c reader swarm join-token -q worker; done")
+                .must();
+        panal("ana", "swarm join-token -q worker");
+        assertThat(panal("root", lines).must())
+                .hasLineCount(1)
+                .contains("reader")
+                .doesNotContain("SWMTKN");
+
+        shell("docker swarm join-token --rotate worker; docker -c reader swarm join-token worker")
+                .must();
+        assertThat(panal("root", lines).must()).hasLineCount(2);
+        assertThat(panal("root", "audit -f action=swarm.join-tokens").must()).contains("unix:root");
+    }
+
+    @Test
+    void aWorkersAuditLinesDoNotCount() {
+        String line = panal("root", "audit --json -n 1").must().replaceFirst("\"20[0-9]{2}-", "\"2999-");
+        place.inside(
+                        "three",
+                        "mkdir -p /var/lib/panal/audit; echo '%s' >/var/lib/panal/audit/audit.log.1".formatted(line))
+                .must();
+        try {
+            assertThat(panal("root", "audit -n 1").must()).contains("2999-");
+            panal("root", "node demote three").must();
+            Eventually.is("the worker", "Ready", () -> managers.status("two", "three"));
+            Eventually.asserted(() -> assertThat(panal("root", "audit -n 1").must())
+                    .contains("node.update")
+                    .doesNotContain("2999-"));
+        } finally {
+            place.inside("three", "rm /var/lib/panal/audit/audit.log.1").must();
+            panal("root", "node promote three").must();
+            managers.awaitWhole("three");
+        }
+    }
+
+    private String probe(String machine) {
+        return place.inside(machine, "curl -so /dev/null -w %{http_code} 127.0.0.1/.well-known/panal/ready")
+                .out()
+                .strip();
+    }
+
+    /// In the second case it still hears from its neighbours that they have a leader.
+    @ParameterizedTest
+    @ValueSource(strings = {"", "tcp sport != 80"})
+    void aNodeThatMissesANewPasswordIsNamedAndFailsItsProbe(String packets) throws IOException {
+        Files.writeString(home.resolve("staff.yml"), """
+                services:
+                  web:
+                    image: %s
+                    deploy: {replicas: 0, labels: {io.panal.https: "staff.test:80", io.panal.https.users: staff}}
+                secrets: {staff: {file: staff}}
+                """.formatted(managers.image()));
+        String deploy = "htpasswd -cb staff ana %s; panal stack deploy -d -c staff.yml staff";
+        shell(deploy.formatted("first")).must();
+        Eventually.is("the probe", "200", () -> probe("one"));
+        place.inside(
+                        "one",
+                        "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } %s drop; }; }'"
+                                .formatted(place.address("two"), place.address("three"), packets))
+                .must();
+        try {
+            Eventually.is("the probe", "503", () -> probe("one"));
+            Eventually.asserted(() -> assertThat(managers.status("two", "one")).startsWith("Down"));
+            assertThat(shell(deploy.formatted("second")).err()).contains("the new guards do not reach one now");
+            assertThat(probe("two")).isEqualTo("200");
+        } finally {
+            place.inside("one", "nft delete table ip cut").must();
+        }
+        managers.awaitWhole("one");
+        Eventually.is("the probe", "200", () -> probe("one"));
+        panal("root", "stack rm staff").must();
+    }
 }

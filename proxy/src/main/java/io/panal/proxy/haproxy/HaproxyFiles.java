@@ -82,6 +82,10 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("empty/waiting.sock");
     }
 
+    Path neighbours() {
+        return directory.resolve("neighbours");
+    }
+
     Path certificateList() {
         return directory.resolve("certificates.list");
     }
@@ -182,6 +186,7 @@ record HaproxyFiles(Path directory) {
                             .map(entry -> entry.getKey() + " " + entry.getValue())
                             .toList());
         }
+        Files.writeString(directory.resolve("contact.map"), "cut-off false\nled-until 0\n");
         Files.write(directory.resolve("trusted.list"), desired.settings().trustedProxies());
         Files.write(
                 certificateList(),

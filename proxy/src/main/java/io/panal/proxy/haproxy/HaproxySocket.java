@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,12 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                 }
             }
         }
+    }
+
+    /// @param ledUntil until when HAProxy tells other nodes that this one has a leader
+    void tellContact(boolean isCutOff, Instant ledUntil) throws IOException {
+        run("set map contact.map cut-off %s; set map contact.map led-until %s"
+                .formatted(isCutOff, ledUntil.getEpochSecond()));
     }
 
     private void serve(String host, String pem, boolean isNew) throws IOException {

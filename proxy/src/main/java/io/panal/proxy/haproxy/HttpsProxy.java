@@ -2,7 +2,9 @@ package io.panal.proxy.haproxy;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.member.NodeFacts.Session;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.kernel.system.LastingThreads;
@@ -26,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /// This node's proxy for routes. It follows the orders, and starts HAProxy again if it ends. Safe for concurrent use.
 ///
@@ -53,6 +56,8 @@ public final class HttpsProxy implements AutoCloseable {
     private volatile boolean isSilent;
     private volatile NetworkOrders ordered = NetworkOrders.NONE;
     private volatile Layout applied = Layout.NONE;
+    private volatile Supplier<Session> session = () -> Session.SEEKING;
+    private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
 
     private record Order(Sites sites, Runnable done) {}
 
@@ -97,6 +102,12 @@ public final class HttpsProxy implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+    }
+
+    /// Lets the readiness probe follow this node's contact with the swarm. The suppliers must not block.
+    public void watch(Supplier<Session> withLeader, Supplier<Surroundings> surroundings) {
+        around = surroundings;
+        session = withLeader;
     }
 
     /// Ends HAProxy, because this node has left its swarm. Waits for that.
@@ -166,6 +177,7 @@ public final class HttpsProxy implements AutoCloseable {
 
     private final class Loop {
         private final Haproxy haproxy = new Haproxy(files, log, HaproxyProgram.OF_HOST, counter);
+        private final ContactWatch contact = new ContactWatch(files);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> desired = Optional.empty();
         private Optional<Deadline> retry = Optional.empty();
@@ -251,6 +263,11 @@ public final class HttpsProxy implements AutoCloseable {
                 try {
                     haproxy.tidy();
                     log.rotate();
+                    // Without a layout, HAProxy may have the configuration of another release.
+                    if (!haproxy.layout().equals(Layout.NONE)) {
+                        contact.look(
+                                session.get(), around.get(), haproxy.layout().hasGuards());
+                    }
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after HAProxy reason=" + failed.getMessage());
                 }

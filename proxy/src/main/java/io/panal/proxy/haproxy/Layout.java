@@ -47,8 +47,11 @@ record Layout(
     private static final String RULES = "rules.map";
     /// The backend of each key of a route, and the id of its rules.
     private static final String ROUTES = "routes.map";
+    /// See [Sites#nodes].
+    private static final String NODES = "nodes.map";
+
     /// Each may refer to those before it.
-    static final List<String> MAPS = List.of(AWAITED, CHALLENGES, TARGETS, RULES, ROUTES);
+    static final List<String> MAPS = List.of(NODES, AWAITED, CHALLENGES, TARGETS, RULES, ROUTES);
 
     private static final int SPARE_MIN = 16;
 
@@ -112,6 +115,8 @@ record Layout(
             routes.put(key, targets.get(site.target()) + site.rules().suffix());
         });
         return Map.of(
+                NODES,
+                desired.nodes(),
                 AWAITED,
                 nextWaits(desired, numbers, now),
                 CHALLENGES,
@@ -148,6 +153,10 @@ record Layout(
                                 isOnDemand ? ON_DEMAND : byService.get(Sites.service(target)))
                         .ifPresent(until -> next.put("b" + numbers.get(target), until)));
         return next;
+    }
+
+    boolean hasGuards() {
+        return map(RULES).values().stream().anyMatch(RuleLines::isGuard);
     }
 
     boolean hasSleepers() {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-record RuleLines(List<String> lines, boolean compresses) {
+record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) {
     /// @param guarded the keys of other routes with guards, to which no other spelling of a path may lead
     /// @param services the ids of those in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
@@ -25,7 +25,9 @@ record RuleLines(List<String> lines, boolean compresses) {
         Stream<String> ofRoute =
                 route.rules().stream().map(rule -> line(rule, services)).filter(line -> !line.isEmpty());
         return new RuleLines(
-                Stream.concat(outside, ofRoute).toList(), route.rules().contains(new RouteRule.Compress()));
+                Stream.concat(outside, ofRoute).toList(),
+                route.rules().contains(new RouteRule.Compress()),
+                route.allowsTunnels());
     }
 
     private static String line(RouteRule rule, Map<String, Id<Service>> services) {
@@ -67,6 +69,10 @@ record RuleLines(List<String> lines, boolean compresses) {
                 .collect(Collectors.joining("", kind, ""));
     }
 
+    static boolean isGuard(String line) {
+        return Stream.of("allow,", "passwords,", "auth,").anyMatch(line::startsWith);
+    }
+
     static String digest(List<String> lines) {
         return Hashes.hex(String.join("\n", lines)).substring(0, 32);
     }
@@ -77,7 +83,8 @@ record RuleLines(List<String> lines, boolean compresses) {
 
     /// What follows the backend in `routes.map`, so that a route and its guards change in one step.
     String suffix() {
-        return lines.isEmpty() && !compresses ? "" : ":" + id() + (compresses ? ":gzip" : "");
+        String flags = (allowsTunnels ? ":tunnels" : "") + (compresses ? ":gzip" : "");
+        return lines.isEmpty() && flags.isEmpty() ? "" : ":" + id() + flags;
     }
 
     void addTo(Map<String, String> rules) {

@@ -8,6 +8,7 @@ import io.panal.core.model.Route;
 import io.panal.core.model.RouteRule;
 import io.panal.core.model.Service;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /// @param certificates PEM by host name
 /// @param challenges the answers of HTTP-01, by token
 /// @param passwords lines of htpasswd, by their digest
+/// @param nodes the addresses of the swarm's nodes; `named` if a trusted proxy has just this address, or `unnamed`
 record Sites(
         Map<String, Site> routes,
         Map<String, List<String>> servers,
@@ -32,6 +34,7 @@ record Sites(
         Map<String, String> certificates,
         Map<String, String> challenges,
         Map<String, List<String>> passwords,
+        Map<String, String> nodes,
         HttpsSettings settings) {
     static final Sites NONE = empty(HttpsSettings.NONE);
 
@@ -48,19 +51,21 @@ record Sites(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
+                new TreeMap<>(),
                 settings);
     }
 
     /// @throws IllegalArgumentException if a leader has sent what it should have refused
     static Sites of(NetworkOrders orders) {
-        return of(routed(orders), orders.https());
+        return of(routed(orders), orders.https(), orders.nodes());
     }
 
-    static Sites of(List<NetworkOrders.Balanced> services, NetworkOrders.Https https) {
+    static Sites of(List<NetworkOrders.Balanced> services, NetworkOrders.Https https, List<String> nodes) {
         if (services.stream().allMatch(service -> service.routes().isEmpty())) {
             return NONE;
         }
         Sites sites = empty(https.settings());
+        sites.addNodes(nodes);
         Map<String, Id<Service>> ids = new HashMap<>();
         services.forEach(service -> ids.put(service.name(), service.id()));
         Map<String, List<Route>> guarded = guardedPaths(services, https.closed());
@@ -72,7 +77,8 @@ record Sites(
         }
         for (Route route : https.closed()) {
             route.keys()
-                    .forEach(key -> sites.routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false))));
+                    .forEach(key ->
+                            sites.routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false, false))));
             sites.servers.put(CLOSED, List.of());
         }
         https.certificates().forEach(served -> sites.certificates.put(served.host(), served.pem()));
@@ -110,6 +116,25 @@ record Sites(
                 .flatMap(other -> other.keys().stream()
                         .filter(key -> key.startsWith(path, other.host().length())))
                 .toList();
+    }
+
+    private void addNodes(List<String> addresses) {
+        List<String> named = settings.trustedProxies().stream()
+                .flatMap(network -> address(network.replaceFirst(network.contains(":") ? "/128$" : "/32$", "")))
+                .toList();
+        addresses.stream()
+                .flatMap(Sites::address)
+                .forEach(address -> nodes.put(address, named.contains(address) ? "named" : "unnamed"));
+    }
+
+    /// Nodes report their addresses themselves, so the text may be anything.
+    private static Stream<String> address(String text) {
+        try {
+            InetAddress address = InetAddress.ofLiteral(text.split("%", 2)[0]);
+            return address.isLoopbackAddress() ? Stream.empty() : Stream.of(address.getHostAddress());
+        } catch (IllegalArgumentException _) {
+            return Stream.empty();
+        }
     }
 
     private void add(NetworkOrders.Balanced service, Route route, RuleLines rules) {
@@ -156,6 +181,6 @@ record Sites(
     Sites withoutCertificates(Set<String> hosts) {
         Map<String, String> rest = new TreeMap<>(certificates);
         rest.keySet().removeAll(hosts);
-        return new Sites(routes, servers, awaited, rest, challenges, passwords, settings);
+        return new Sites(routes, servers, awaited, rest, challenges, passwords, nodes, settings);
     }
 }

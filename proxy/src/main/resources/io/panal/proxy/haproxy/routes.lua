@@ -5,6 +5,7 @@
 local routes = Map.new("routes.map", Map._beg)
 local awaited = Map.new("awaited.map", Map._str)
 local rule_lines = Map.new("rules.map", Map._str)
+local nodes = Map.new("nodes.map", Map._ip)
 
 local function now()
     local time = core.now()
@@ -146,6 +147,12 @@ end
 -- Each function returns a refusal, or nothing.
 local kinds = {}
 
+-- Containers have their node's address, so only an entry for this one address, or for everybody, lets a node in.
+local function admits_nodes(network)
+    local bits = network:match("/(%d+)$")
+    return not bits or bits == "0" or bits == (network:find(":") and "128" or "32")
+end
+
 function kinds.allow(rule, request)
     if not rule.networks then
         local networks = {}
@@ -154,8 +161,9 @@ function kinds.allow(rule, request)
     end
     if header(request, "x-forwarded-client") ~= "unknown" then
         local client = core.parse_addr(request.txn.sf:src())
-        for _, network in ipairs(rule.networks) do
-            if core.match_addr(client, network) then return end
+        local is_node = nodes:lookup(request.txn.sf:src())
+        for at, network in ipairs(rule.networks) do
+            if core.match_addr(client, network) and (not is_node or admits_nodes(rule[at])) then return end
         end
     end
     return refusal(403, "This address may not use this route.")

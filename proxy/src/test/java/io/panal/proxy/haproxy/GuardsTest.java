@@ -24,6 +24,7 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,7 @@ class GuardsTest {
     private RequestCounter counter;
     private Optional<NetworkOrders.Counted> counted = Optional.empty();
     private Map<String, String> settings = Map.of();
+    private List<String> nodes = List.of();
     /// The services whose last task is being replaced.
     private Set<String> replaced = Set.of();
 
@@ -112,6 +114,7 @@ class GuardsTest {
                         .invokeExact(CLONE_NEWNET))
                 .isZero();
         run("ip link set lo up; for host in 1::1 1::2 2::1; do ip address add fd00:$host dev lo nodad; done");
+        run("ip address add 198.51.100.1/24 dev lo");
         application = new ProcessBuilder("node", "../program/src/test/resources/web.js").start();
         await(() -> run("curl -s 127.0.0.1:8080/held").equals("held 0"));
     }
@@ -171,7 +174,8 @@ class GuardsTest {
                         List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
                         List.of(),
                         List.of("own"),
-                        new HttpsSettings(settings))));
+                        new HttpsSettings(settings)),
+                nodes));
     }
 
     private static ServiceSpec spec(String name, Map<String, String> labels) {
@@ -518,5 +522,77 @@ class GuardsTest {
             client.setSoTimeout(30_000);
             assertThat(head(client)).contains(" 200 ");
         }
+    }
+
+    @Test
+    void onlyALabelAllowsOtherTunnelsThanWebSockets() throws Exception {
+        String offer = "--http1.1 https://a.test/ -H x-close:1 -H connection:upgrade -H upgrade:";
+        String connect = "CONNECT a.test:443 HTTP/1.1\r\nHost: a.test:443\r\n\r\n";
+        serve("a.test:8080");
+        for (String protocol : List.of("example", "h2c -H http2-settings:AAMAAABk")) {
+            assertThat(curl(offer + protocol)).contains(" 200 ").doesNotContain("\"upgrade\":");
+        }
+        assertThat(status("--http1.1 https://a.test/switch")).isEqualTo("502");
+        assertThat(connectByHttp2("example")).isEqualTo("403");
+        assertThat(connectByHttp2("websocket")).isEqualTo("200");
+        try (Socket client = send(connect(), connect)) {
+            assertThat(head(client)).contains(" 403 ");
+        }
+
+        serve("a.test:8080|tunnels=true|compress=true");
+        assertThat(status(offer + "example")).isEqualTo("101");
+        try (Socket client = send(connect(), connect)) {
+            assertThat(head(client)).contains(" 200 ");
+        }
+        serve("a.test:8080|tunnels=true|users=secret");
+        assertThat(status(offer + "example")).isEqualTo("401");
+    }
+
+    private static String connectByHttp2(String protocol) throws IOException {
+        return run("""
+                timeout 30 node -e "const client = require('http2').connect('https://127.0.0.1', {servername: 'a.test', rejectUnauthorized: false});
+                client.on('remoteSettings', () => client.request({':method': 'CONNECT', ':protocol': '%s', ':path': '/', ':authority': 'a.test'})
+                    .on('response', (head) => process.exit(console.log(head[':status']))))"
+                """.formatted(protocol));
+    }
+
+    @Test
+    void aNodePassesAllowOnlyByItsSingleAddress() throws Exception {
+        String node = "--interface 198.51.100.1";
+        String nodeByIpv6 = "--connect-to ::[fd00:1::1]: https://a.test/";
+        serve("a.test:8080");
+        nodes = List.of("198.51.100.1", "fd00:1::1", "127.0.0.1", "no address", "");
+        serve("a.test:8080|allow=198.51.100.0/24,fd00:1::/32,127.0.0.0/8");
+        assertThat(statuses(node)).containsOnly("403");
+        assertThat(status(nodeByIpv6)).isEqualTo("403");
+        assertThat(status("--interface 198.51.100.2 https://a.test/")).isEqualTo("200");
+        assertThat(status("https://a.test/")).isEqualTo("200");
+
+        serve("a.test:8080|allow=198.51.100.0/24,198.51.100.1,fd00:1::1");
+        assertThat(statuses(node)).containsOnly("200", "101");
+        assertThat(status(nodeByIpv6)).isEqualTo("200");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"198.51.100.0/24,403", "198.51.100.1/32,200"})
+    void aNodeNamesAClientForAllowOnlyIfItsSingleAddressIsTrusted(String trusted, String expected) throws Exception {
+        nodes = List.of("198.51.100.1");
+        settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), trusted);
+        serve("a.test:8080|allow=192.0.2.0/24");
+        assertThat(status("--interface 198.51.100.1 -H x-forwarded-for:192.0.2.7 https://a.test/"))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void haproxyTellsNeighboursOfALeaderOnlyWhileItsDaemonSaysSo() throws Exception {
+        String question = "-H host:panal-leader http://127.0.0.1/";
+        String probe = "http://127.0.0.1/.well-known/panal/ready";
+        serve("a.test:8080");
+        var socket = new HaproxySocket(new HaproxyFiles(place.resolve("run")));
+        socket.tellContact(true, Instant.now().minusSeconds(1));
+        assertThat(List.of(status(question), status(probe), status("https://a.test/")))
+                .containsExactly("404", "503", "200");
+        socket.tellContact(false, Instant.now().plusSeconds(90));
+        assertThat(List.of(status(question), status(probe))).containsExactly("204", "200");
     }
 }

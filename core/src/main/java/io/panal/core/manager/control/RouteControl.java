@@ -15,6 +15,7 @@ import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Settings;
+import io.panal.core.route.GuardChanges;
 import io.panal.core.route.Routes;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.Batch;
@@ -173,6 +174,7 @@ final class RouteControl {
         if (!spec.ports().isEmpty() && served.routes().stream().anyMatch(Route::isGuarded)) {
             warnings.add("the guards of a route do not cover the service's published ports");
         }
+        GuardChanges.warning(spec, view).ifPresent(warnings::add);
         return warnings;
     }
 

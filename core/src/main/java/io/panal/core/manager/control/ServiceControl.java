@@ -15,6 +15,7 @@ import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
+import io.panal.core.route.GuardChanges;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
@@ -189,7 +190,8 @@ final class ServiceControl {
             return Responses.invalid(reason.get());
         }
         revision.fresh().ifPresent(turn::put);
-        List<String> warnings = VolumeChecks.warnings(reverted, turn.view());
+        List<String> warnings = new ArrayList<>(VolumeChecks.warnings(reverted, turn.view()));
+        GuardChanges.warning(reverted.spec(), turn.view()).ifPresent(warnings::add);
         turn.put(reverted);
         return new Response.Done(service.id().value(), 0, warnings);
     }

@@ -1,0 +1,25 @@
+package io.panal.core.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IsolationRuleTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            HAS_LEADER SILENT   | false | true
+            SILENT SILENT       | true  | true
+            SILENT SILENT       | false | false
+            SILENT              | true  | false
+            SILENT SILENT ALIVE | true  | false
+            ALIVE ALIVE         | true  | false
+            """)
+    void aSwarmThatHasOnlyLostItsLeaderKeepsItsNodes(String neighbours, boolean hasGuards, boolean isCutOff) {
+        var responses = Stream.of(neighbours.split(" "))
+                .map(Isolation.Neighbour::valueOf)
+                .toList();
+        assertThat(Isolation.isCutOff(responses, hasGuards)).isEqualTo(isCutOff);
+    }
+}
