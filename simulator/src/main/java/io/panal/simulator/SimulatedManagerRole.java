@@ -184,7 +184,7 @@ final class SimulatedManagerRole {
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
             case ManagerEffect.Measured _, ManagerEffect.SetAside _ -> {}
- case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
+            case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);
             case ManagerEffect.OfMembers order -> log.change(this, order);

@@ -217,7 +217,8 @@ public final class FuzzTargets {
     }
 
     private static void template(Input input) {
-        GoTemplate.bounded(input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))), new WorkBudget(1 << 20));
+        GoTemplate.bounded(
+                input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))), new WorkBudget(1 << 20));
     }
 
     private static void dns(Input input) {

@@ -8,8 +8,8 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.OrphanedShims;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Deadline;
@@ -130,17 +130,14 @@ public final class RuntimeWatch {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
             Condition ended = about(
-                    container,
-                    "the shim of container %s hung after the container had ended",
-                    Cure.SHIM_KILLED.text());
+                    container, "the shim of container %s hung after the container had ended", Cure.SHIM_KILLED.text());
             killed.put(ended, Deadline.after(RETENTION));
             return ended;
         }
         return about(
                 container,
                 "the shim of container %s does not answer, so its state and health are unknown",
-                shim.map(process -> Cure.KILL_SHIM.text(process.pid()))
-                        .orElse(Cure.END_SHIM.text()));
+                shim.map(process -> Cure.KILL_SHIM.text(process.pid())).orElse(Cure.END_SHIM.text()));
     }
 
     /// @param cause a format for the container's name

@@ -1,11 +1,11 @@
 package io.panal.containers.reserve;
 
 import io.panal.containers.plan.ContainersSettings;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
-import io.panal.kernel.system.CgroupShares.Use;
 import io.panal.kernel.system.CgroupShares;
+import io.panal.kernel.system.CgroupShares.Use;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -88,14 +88,14 @@ public final class HostReserve {
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
                             .formatted(share.used() / MIB, desired / MIB, mostBy(largest)),
-                    largest.map(tenant -> limitOfMemory(tenant, desired / 2 / MIB)).orElse(Cure.ADD_MEMORY.text())));
+                    largest.map(tenant -> limitOfMemory(tenant, desired / 2 / MIB))
+                            .orElse(Cure.ADD_MEMORY.text())));
         } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
-            found.add(
-                    Condition.critical(
-                            Kind.MEMORY,
-                            "memory has run out: %d of %d MiB are in use, %d of them by containers"
-                                    .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
-                            Cure.RESERVE_MEMORY.text()));
+            found.add(Condition.critical(
+                    Kind.MEMORY,
+                    "memory has run out: %d of %d MiB are in use, %d of them by containers"
+                            .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
+                    Cure.RESERVE_MEMORY.text()));
         }
         return found;
     }
@@ -133,8 +133,7 @@ public final class HostReserve {
                                 Kind.MEMORY,
                                 "out of memory: the kernel has killed %d of the processes of %s"
                                         .formatted(count, tenant.name()),
-                                limitOfMemory(tenant,
-                                                groups.memoryOfHost().limit() / 3 / MIB))
+                                limitOfMemory(tenant, groups.memoryOfHost().limit() / 3 / MIB))
                         .withSubject(tenant.name()));
             }
         }
@@ -170,8 +169,7 @@ public final class HostReserve {
                 Kind.PROCESSES,
                 "processes have run out: %d of %d are in use, %d of them by containers%s"
                         .formatted(host.used(), host.limit(), share.used(), mostBy(largest)),
-                largest.map(tenant -> limitOfProcesses(tenant,
-                                        Math.max(PROCESSES_OF_START, limit / 4)))
+                largest.map(tenant -> limitOfProcesses(tenant, Math.max(PROCESSES_OF_START, limit / 4)))
                         .orElse(Cure.STOP_PROGRAMS.text())));
     }
 

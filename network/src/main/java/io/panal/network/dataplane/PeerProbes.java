@@ -2,8 +2,8 @@ package io.panal.network.dataplane;
 
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
@@ -66,9 +66,7 @@ public final class PeerProbes {
         for (Surroundings.Peer peer : around.peers()) {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
-                String cure = count < BURST
-                        ? Cure.CHECK_NETWORK.text()
-                        : cure(around, peer, reached.contains(peer));
+                String cure = count < BURST ? Cure.CHECK_NETWORK.text() : cure(around, peer, reached.contains(peer));
                 found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
                         .withSubject(peer.id().value()));
             }

@@ -266,10 +266,7 @@ public final class Engine implements Handler, AutoCloseable {
                 .map(reason -> Condition.warning(Condition.Kind.PORTS, reason, Cure.FREE_PORT.text())
                         .withSubject("users"));
         Optional<Condition> ofDisk = audit.problem()
-                .map(reason -> Condition.warning(
-                                Condition.Kind.DISK,
-                                reason,
-                                Cure.FREE_AUDIT_DISK.text())
+                .map(reason -> Condition.warning(Condition.Kind.DISK, reason, Cure.FREE_AUDIT_DISK.text())
                         .withSubject("audit"));
         return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
     }

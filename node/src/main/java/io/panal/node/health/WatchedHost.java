@@ -7,8 +7,8 @@ import io.panal.containers.reserve.HostReserve;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
@@ -66,8 +66,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         checks.put(
                 Kind.PORTS,
                 () -> node.portProblem()
-                        .map(reason -> List.of(
-                                Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
+                        .map(reason -> List.of(Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
                         .orElse(List.of()));
         checks.put(Kind.NETWORKS, this::networks);
         checks.put(Kind.ROUTES, this::routes);
@@ -91,9 +90,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .filter(name ->
                         known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
                 .map(name -> Condition.warning(
-                                Kind.RUNTIME,
-                                "task %s is paused".formatted(name),
-                                Cure.UNPAUSE.text(name))
+                                Kind.RUNTIME, "task %s is paused".formatted(name), Cure.UNPAUSE.text(name))
                         .withSubject("paused " + name));
     }
 
@@ -133,9 +130,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {
             found.add(Condition.critical(
-                    Kind.DISK,
-                    "the disk of %s is read-only".formatted(data),
-                    Cure.REPAIR_DISK.text()));
+                    Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text()));
         } else if (space.freeBytes() < FREE_BYTES_MIN) {
             found.add(Condition.critical(
                     Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
@@ -191,8 +186,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
 
     private List<Condition> networks() {
         return dataplane.problems().stream()
-                .map(reason -> Condition.warning(
-                                Kind.NETWORKS, reason, Cure.REMOVE_NETWORK_CAUSE.text())
+                .map(reason -> Condition.warning(Kind.NETWORKS, reason, Cure.REMOVE_NETWORK_CAUSE.text())
                         .withSubject(Integer.toHexString(reason.hashCode())))
                 .toList();
     }
@@ -200,14 +194,12 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     private List<Condition> routes() {
         List<Condition> found = new ArrayList<>();
         proxy.problem()
-                .ifPresent(reason -> found.add(
-                        Condition.critical(Kind.ROUTES, reason, Cure.REMOVE_PROXY_CAUSE.text())));
+                .ifPresent(
+                        reason -> found.add(Condition.critical(Kind.ROUTES, reason, Cure.REMOVE_PROXY_CAUSE.text())));
         proxy.closedPorts()
-                .forEach((route, reason) -> found.add(Condition.warning(
-                                Kind.ROUTES,
-                                route + ": " + reason,
-                                Cure.CORRECT_PORT.text())
-                        .withSubject(route)));
+                .forEach((route, reason) ->
+                        found.add(Condition.warning(Kind.ROUTES, route + ": " + reason, Cure.CORRECT_PORT.text())
+                                .withSubject(route)));
         return found;
     }
 }

@@ -145,7 +145,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
     private volatile Optional<Waits.Work> commit = Optional.empty();
     private volatile long leadingTerm;
- private volatile Map<Id<Service>, String> setAside = Map.of();
+    private volatile Map<Id<Service>, String> setAside = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
@@ -201,7 +201,7 @@ public final class ManagerRuntime implements AutoCloseable {
     void led(long term) {
         leadingTerm = term;
         loads = Map.of();
- setAside = Map.of();
+        setAside = Map.of();
         LOG.log(
                 INFO,
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
@@ -415,7 +415,11 @@ public final class ManagerRuntime implements AutoCloseable {
         Instant now = Instant.now();
         Stamp last = stamp;
         return new Observation(
-                state.view(), self, now, Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)), setAside);
+                state.view(),
+                self,
+                now,
+                Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)),
+                setAside);
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -630,7 +634,15 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().close(reason);
                 }
             }
-            case ManagerEffect.Survived(var fault) -> nodeLog.log(ERROR, "the leader's work has failed", () -> "%s reason=%s at=%s".formatted(fault.subject(), fault.cause(), List.of(fault.cause().getStackTrace())));
+            case ManagerEffect.Survived(var fault) ->
+                nodeLog.log(
+                        ERROR,
+                        "the leader's work has failed",
+                        () -> "%s reason=%s at=%s"
+                                .formatted(
+                                        fault.subject(),
+                                        fault.cause(),
+                                        List.of(fault.cause().getStackTrace())));
             case ManagerEffect.SetAside(var services) -> setAside = services;
             case ManagerEffect.Measured(var services) -> loads = services;
             case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));

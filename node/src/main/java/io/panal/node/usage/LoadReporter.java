@@ -109,7 +109,8 @@ public final class LoadReporter implements AutoCloseable {
                     last = new LoadReport(
                             requests.count(desired.counted()),
                             millicores(desired.targets()),
-                            withAnonymousFiles(desired.counted()), Optional.of(connections(desired.counted())));
+                            withAnonymousFiles(desired.counted()),
+                            Optional.of(connections(desired.counted())));
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.
@@ -135,9 +136,13 @@ public final class LoadReporter implements AutoCloseable {
         Map<String, Integer> sums = new HashMap<>();
         for (Container container : containers.list()) {
             Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
-            if (service.filter(counted::contains).isPresent() && container.state() instanceof ContainerState.Running running) {
+            if (service.filter(counted::contains).isPresent()
+                    && container.state() instanceof ContainerState.Running running) {
                 int count = TcpCounters.established(running.pid()).orElse(Integer.MAX_VALUE);
-                sums.merge(service.get().value(), count, (one, other) -> Math.clamp((long) one + other, 0, Integer.MAX_VALUE));
+                sums.merge(
+                        service.get().value(),
+                        count,
+                        (one, other) -> Math.clamp((long) one + other, 0, Integer.MAX_VALUE));
             }
         }
         return sums;

@@ -203,7 +203,10 @@ class ProblemsIT {
 
             ask("one", "service rm last");
 
-            Eventually.is("its containers", "", () -> place.docker("small", "ps", "-q", "-f", "name=last").must());
+            Eventually.is(
+                    "its containers",
+                    "",
+                    () -> place.docker("small", "ps", "-q", "-f", "name=last").must());
         } finally {
             limitProcesses("4000");
         }

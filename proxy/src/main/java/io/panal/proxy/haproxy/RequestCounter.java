@@ -86,7 +86,8 @@ public final class RequestCounter {
         waiting.forEach((target, queue) -> counts.merge(Sites.service(target), queue.count(), Integer::sum));
         List<Layout.Backend> backends = layout.backends();
         List<Integer> numbers = IntStream.range(0, backends.size())
-                .filter(number -> !backends.get(number).servers().isEmpty() && !backends.get(number).target().isEmpty()
+                .filter(number -> !backends.get(number).servers().isEmpty()
+                        && !backends.get(number).target().isEmpty()
                         && awake.contains(new Id<Service>(
                                 Sites.service(backends.get(number).target()))))
                 .boxed()
