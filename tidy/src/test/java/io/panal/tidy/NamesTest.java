@@ -1,11 +1,13 @@
 package io.panal.tidy;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,5 +79,11 @@ class NamesTest {
     @Test
     void testsAreNoPublicPromise() {
         classes().that().haveSimpleNameEndingWith("Test").should().notBePublic().check(Code.TESTS);
+    }
+
+    /// The formatter once broke a comment so that its last word became a constant.
+    @Test
+    void enumConstantsAreCapitals() {
+        fields().that().haveModifier(JavaModifier.ENUM).should().haveNameMatching("[A-Z0-9_]+").check(Code.MAIN);
     }
 }
