@@ -39,3 +39,9 @@ test('an error shows no key', () => {
     const said = `no route for POST /api/sessions/${key}/machines?token=${key}, or SWMTKN-1-${key}-${key}`;
     assert.equal(new Refusal(404, said).message, 'no route for POST /api/sessions/…/machines?token=…, or SWMTKN-…');
 });
+
+test('a reason shows the words of JSON, also if that is cut off', () => {
+    assert.match(reasonOf('No such image: web ({"errors":[{"code":"DENIED","message":"access denied"}]})'), /web: .access denied.$/);
+    assert.match(reasonOf('unhealthy: {"level":"warn","msg":"retrying","error":"deadline exc (dockerexec: unhealthy container)'), /: .retrying: deadline exc.$/);
+    assert.match(reasonOf('{"health":false}'), /^.health false.$/);
+});

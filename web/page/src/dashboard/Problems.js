@@ -6,10 +6,11 @@ import { ServiceTrouble, TroubleCard } from './Trouble.js';
 import { looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
-/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string }} Problem */
+/** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string }} Problem */
 
 /** Time alone makes a problem, so no event reports it. */
 const EVERY_MS = 3000;
+const EFFECTS = 12;
 
 /** @param {string} scope @param {Picture | null} picture null asks nothing @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>} */
 export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [picture?.services.size], EVERY_MS);
@@ -25,22 +26,37 @@ function linkOf({ link }, { type, object, name }) {
     return type === 'route' ? link('routes') : undefined;
 }
 
+/** @param {Problem} problem */
+const kindOf = (problem) => (problem.severity === 'critical' ? 'bad' : 'warn');
+
+/** @param {Cluster} cluster @param {Problem[]} effects */
+const effectList = (cluster, effects) =>
+    effects.length > 0 &&
+    html`<p class="several">
+        <span class="soft">${say('dashboard.affects')}</span>
+        ${effects.slice(0, EFFECTS).map((effect) => html`<a key=${effect.id} class=${'mark ' + kindOf(effect)} title=${effect.cause} href=${linkOf(cluster, effect) ?? cluster.link('nodes')}>${effect.name || say('dashboard.managers')}</a>`)}
+        ${effects.length > EFFECTS && html`<span class="soft">+${effects.length - EFFECTS}</span>`}
+    </p>`;
+
 /**
- * A card for each problem. That of a service also has its tasks' last output.
+ * A card for each cause, with its effects; the critical ones first. That of a service also has its tasks' last output.
  *
  * @param {Cluster} cluster @param {Problem[]} problems @param {number} detailed so many first cards may ask for output
  */
 export function problemCards(cluster, problems, detailed) {
     const serviceOf = (/** @type {Problem} */ problem) => (problem.type === 'service' ? cluster.picture.services.get(problem.object) : undefined);
     const rank = (/** @type {ClusterService | undefined} */ service) => (service ? urgencyOf(service) : -1);
+    const listed = new Set(problems.map(({ id }) => id));
     return problems
-        .toSorted((one, other) => rank(serviceOf(one)) - rank(serviceOf(other)))
+        .filter(({ follows }) => !listed.has(follows))
+        .sort((one, other) => kindOf(one).localeCompare(kindOf(other)) || rank(serviceOf(one)) - rank(serviceOf(other)))
         .map((problem, at) => {
             const service = serviceOf(problem);
-            if (service && looksTroubled(service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} isBrief=${at >= detailed} />`;
-            const kind = problem.severity === 'critical' ? 'bad' : 'warn';
-            return html`<${TroubleCard} key=${problem.id} kind=${kind} name=${problem.name || 'Swarm'} link=${linkOf(cluster, problem)} at=${problem.since}>
+            const effects = effectList(cluster, problems.filter(({ follows }) => follows === problem.id));
+            if (service && looksTroubled(service)) return html`<${ServiceTrouble} key=${problem.id} cluster=${cluster} service=${service} severity=${kindOf(problem)} isBrief=${at >= detailed}>${effects}<//>`;
+            return html`<${TroubleCard} key=${problem.id} kind=${kindOf(problem)} name=${problem.name || 'Swarm'} link=${linkOf(cluster, problem)} at=${problem.since}>
                 ${problem.cause ? [problem.cause, problem.cure].filter(Boolean).map(sentence) : html`<p>${say('dashboard.askAdministrator')}</p>`}
+                ${effects}
             <//>`;
         });
 }

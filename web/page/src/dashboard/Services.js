@@ -3,6 +3,7 @@ import { html } from '../parts/html.js';
 import { conditionOf } from '../picture/states.js';
 import { useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
+import { imageCell } from './formats.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';
 import { urgencyOf } from './troubles.js';
@@ -29,7 +30,7 @@ export function ServiceTable({ cluster, services, searchable }) {
         { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a href=${link('services', service.name)}>${service.name}</a>` },
         { label: say('picture.state'), value: urgencyOf, words: (service) => conditionOf(service)[1], cell: (service) => html`<${ServiceMark} service=${service} />` },
         { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
-        { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => html`<code class="cut" title=${service.image}>${service.image}</code>` },
+        { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => imageCell(service.image) },
         { label: say('picture.ports'), isMinor: true, value: portsOf },
         ...useUsageColumns(cluster, 'Services', (/** @type {ClusterService} */ service) => [service.id]),
     ];

@@ -8,7 +8,7 @@ import { nameOf } from '../picture/scene.js';
 import { senseOf } from '../picture/states.js';
 import { TaskShell } from '../picture/TaskShell.js';
 import { say } from '../words.js';
-import { Ago } from './formats.js';
+import { Ago, imageCell } from './formats.js';
 import { Table } from './Table.js';
 
 /** @type {Record<import('../picture/states.js').Sense, string>} */
@@ -63,7 +63,7 @@ export function TaskTable({ cluster, label, tasks, empty, isOfNode }) {
         { label: say('dashboard.task'), width: '26%', value: (task) => nameOf(picture, task), cell: nameCell },
         { label: say('picture.state'), value: (task) => stateOf(picture, task)[1], words: (task) => stateOf(picture, task)[1] + ' ' + task.error, cell: stateCell },
         isOfNode
-            ? { label: say('picture.image'), width: '20%', isMinor: true, value: (task) => task.image, cell: (task) => html`<code class="cut" title=${task.image}>${task.image}</code>` }
+            ? { label: say('picture.image'), width: '20%', isMinor: true, value: (task) => task.image, cell: (task) => imageCell(task.image) }
             : { label: say('dashboard.node'), width: '14%', isMinor: true, value: nodeOf, cell: (task) => nodeOf(task) && html`<a href=${link('nodes', task.node)}>${nodeOf(task)}</a>` },
         { label: say('dashboard.when'), width: '14%', isMinor: true, value: (task) => -Date.parse(task.since), cell: (task) => html`<${Ago} at=${task.since} />` },
         { label: '', width: '88px', isNumber: true, cell: actions },

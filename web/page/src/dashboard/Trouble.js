@@ -38,20 +38,21 @@ function reasonsOf(picture, service) {
 }
 
 /**
- * @param {{ cluster: Cluster, service: ClusterService, isOnItsPage?: boolean, isBrief?: boolean }} given `isBrief`:
- *     without the last output, which costs a request
+ * @param {{ cluster: Cluster, service: ClusterService, isOnItsPage?: boolean, isBrief?: boolean, severity?: string, children?: unknown }} given `isBrief`:
+ *     without the last output, which costs a request; `severity`: the leader's word, if it has one
  */
-export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief }) {
+export function ServiceTrouble({ cluster, service, isOnItsPage, isBrief, severity, children }) {
     const [kind, text] = conditionOf(service);
     const { failures, running, wanted } = service;
     const about = isOnItsPage ? { name: say('dashboard.whatIsWrong') } : { name: service.name, link: cluster.link('services', service.name), mark: text };
     const isShort = !service.mode.endsWith('job') && service.condition !== 'crashing' && running < wanted;
-    return html`<${TroubleCard} kind=${kind} at=${failures?.at} ...${about}>
+    return html`<${TroubleCard} kind=${severity ?? kind} at=${failures?.at} ...${about}>
         ${service.condition === 'paused' && html`<p>${say('dashboard.updatePaused')} ${service.updateMessage && reasonOf(service.updateMessage)}</p>`}
         ${failures && html`<p>${failuresText(failures)}</p>`}
         ${isShort && html`<p>${say('dashboard.runningOf', { running, wanted })}</p>`}
         ${reasonsOf(cluster.picture, service).map((reason) => html`<p key=${reason}>${reasonOf(reason)}</p>`)}
         ${service.condition === 'waiting' && html`<p><a href=${cluster.link('services', service.name, 'placement')}>${say('dashboard.whyEachNode')}</a></p>`}
         ${failures?.task && failures.exit !== null && !isBrief && html`<${LastOutput} scope=${cluster.scope} task=${failures.task} lines=${LINES} />`}
+        ${children}
     <//>`;
 }

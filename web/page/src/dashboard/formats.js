@@ -42,3 +42,6 @@ export function size(bytes) {
     const value = bytes / 1024 ** step;
     return `${number(value < 10 ? value : Math.round(value))}\u00a0${['B', 'KiB', 'MiB', 'GiB', 'TiB'][step]}`;
 }
+
+/** A narrow column cuts the name's beginning, because its tag tells releases apart. @param {string} image */
+export const imageCell = (image) => html`<code class="cut" dir="rtl" title=${image}><bdi dir="ltr">${image.replace(/(:[^/]+)@.*/, '$1')}</bdi></code>`;

@@ -102,6 +102,14 @@ const KNOWN = REASONS.map(([said, es, en]) => {
     return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), es, en: en ?? same.join('') };
 });
 
+/** Registries and health checks answer in JSON, which may be cut off. This keeps its values. @param {string} text */
+const withoutJson = (text) =>
+    text.replace(/\[?\{\s*"[^"]*"\s*:(?:.*[}\]]|.*)/s, (json) => {
+        const pairs = [...json.matchAll(/"([^"]*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"?|([\w.-]+))/g)].map(([, key, words, plain]) => [key, (words ?? plain).replace(/\\"/g, '"')]);
+        const messages = pairs.filter(([key, value]) => value && /^(message|msg|error|reason)$/i.test(key));
+        return messages.length ? messages.map(([, value]) => value).join(': ') : pairs.map((pair) => pair.join(' ')).join(', ');
+    });
+
 /** Words that are not the page's own, and may be in another language. @param {string} text */
 export const quoted = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
 
@@ -120,10 +128,10 @@ export function reasonOf(text) {
         return known[language.value].replace(/\$(\d)/g, (_, number) => {
             const hole = known.holes[number - 1];
             const value = found[number];
-            return hole === '{}' ? value : hole === '{"}' ? quoted(value) : value.split('; ').map(reasonOf).join('; ');
+            return hole === '{}' ? value : hole === '{"}' ? quoted(withoutJson(value)) : value.split('; ').map(reasonOf).join('; ');
         });
     }
-    return quoted(text);
+    return quoted(withoutJson(text));
 }
 
 /** An event's text; that of a failed task or of lost managers ends with a reason. @param {ClusterEvent} event */

@@ -19,6 +19,7 @@ const LOST = ['down', 'node removed', 'missing'];
 /** @param {Volume} volume @returns {[kind: string, key: string]} */
 export function stateOf({ state, moves, backups }) {
     if (moves.current) return ['busy', moves.current.kind];
+    if (state === 'ready' && !backups.isRunning && backups.lastCheck?.result === 'failed') return ['warn', 'unproven'];
     if (state === 'ready') return backups.isRunning ? ['busy', 'saving'] : ['good', state];
     return [LOST.includes(state) ? 'bad' : state === 'not ready' ? 'warn' : 'busy', state];
 }
@@ -29,6 +30,7 @@ export function troublesOf({ state, node, moves, backups }, picture, now) {
     const all = [
         [LOST.includes(state), state, 'bad'],
         [backups.last?.result === 'failed', 'backupFailed', 'bad', backups.last?.text],
+        [backups.lastCheck?.result === 'failed', 'checkFailed', 'bad'],
         [backups.last?.result !== 'failed' && Date.parse(backups.dueAt) + BACKUP_TIMEOUT_MS < now, 'backupLate', 'warn'],
         [state === 'ready' && !moves.current && picture.nodes.get(node)?.availability === 'drain', 'drained', 'warn'],
         [!moves.current && moves.last?.result === 'failed' && Date.parse(moves.last.at) + REMEMBERED_MS > now, 'moveFailed', 'warn', moves.last?.text],

@@ -26,6 +26,8 @@ addWords({
     'volumes.trouble.node removed': ['The volume is on {node}, which was removed from the swarm. Run “panal volume restore {name}”, or give the data up with “panal volume forget {name}”.', 'El volumen está en {node}, que se eliminó del swarm. Ejecuta «panal volume restore {name}», o renuncia a los datos con «panal volume forget {name}».'],
     'volumes.trouble.missing': ['The volume is missing on {node}. Bring its directory back, or run “panal volume restore {name}”.', 'El volumen ha desaparecido de {node}. Recupera su directorio, o ejecuta «panal volume restore {name}».'],
     'volumes.trouble.drained': ['The volume is on {node}, which is drained. Its services wait until you move it.', 'El volumen está en {node}, que está en drain. Sus servicios esperan hasta que lo muevas.'],
+    'volumes.state.unproven': ['check failed', 'comprobación fallida'],
+    'volumes.trouble.checkFailed': ['The backup of the volume has failed its check.', 'La copia de seguridad del volumen no superó su comprobación.'],
     'volumes.trouble.backupFailed': ['The last backup of the volume failed.', 'La última copia de seguridad del volumen falló.'],
     'volumes.trouble.backupLate': ['A scheduled backup of the volume is more than an hour late.', 'Una copia de seguridad programada del volumen lleva más de una hora de retraso.'],
     'volumes.trouble.moveFailed': ['The last move or restore of the volume failed. It stays on {node}.', 'El último traslado o restauración del volumen falló. Sigue en {node}.'],
