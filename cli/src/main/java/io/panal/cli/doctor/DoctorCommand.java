@@ -22,11 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -172,7 +174,7 @@ public final class DoctorCommand implements Subcommand.Action {
                 .forEach(kind -> checks.putIfAbsent(kind.word(), List.of()));
         list.entries()
                 .forEach(entry ->
-                        add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry)));
+                        add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry, list.causeOf(entry))));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
             String runtime = inTime(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
@@ -218,28 +220,34 @@ public final class DoctorCommand implements Subcommand.Action {
                         .toList());
     }
 
+    /// What follows from another problem stands under that one.
     private static void print(Session session, Map<String, List<Finding>> checks) {
         checks.forEach((name, findings) -> {
             if (findings.isEmpty()) {
                 session.out().println("ok     " + name);
             }
-            for (Finding finding : findings) {
-                String since = finding.listed().has("Since") && !finding.isNote()
-                        ? " (%s, began %s)"
-                                .formatted(
-                                        finding.listed().text("Severity"),
-                                        Text.ago(finding.listed().text("Since"), session.now())
-                                                .toLowerCase(Locale.ROOT))
-                        : "";
-                session.out()
-                        .println("%-6s %s: %s%s"
-                                .formatted(finding.isNote() ? "note" : "WRONG", name, finding.what(), since));
-                session.out().println("       > " + finding.cure());
+            List<Finding> causes = findings.stream().filter(finding -> finding.cause().isEmpty()).toList();
+            for (Finding cause : causes) {
+                session.out().print(lines(name, cause, session));
+                checks.values().stream()
+                        .flatMap(List::stream)
+                        .filter(effect -> effect.cause().equals(Optional.of(cause.listed().text("ID"))))
+                        .sorted(Comparator.comparing(Finding::isNote))
+                        .map(effect -> lines(effect.listed().text("Kind"), effect, session))
+                        .forEach(lines -> session.out().print(lines.indent(7)));
             }
-            if (!findings.isEmpty()) {
+            if (!causes.isEmpty()) {
                 session.out().println("       see " + entry(name, session));
             }
         });
+    }
+
+    private static String lines(String check, Finding finding, Session session) {
+        JsonObject listed = finding.listed();
+        String since = listed.has("Since") && !finding.isNote()
+                ? " (%s, began %s)".formatted(listed.text("Severity"), Text.ago(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
+                : "";
+        return "%-6s %s: %s%s\n       > %s\n".formatted(finding.isNote() ? "note" : "WRONG", check, finding.what(), since, finding.cure());
     }
 
     /// The address of a check's entry in the manual: in the source tree that the program runs from, or else where the

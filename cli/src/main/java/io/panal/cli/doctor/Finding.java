@@ -1,15 +1,17 @@
 package io.panal.cli.doctor;
 
 import io.panal.client.json.JsonObject;
+import java.util.Optional;
 
 /// A problem.
 ///
 /// @param what one sentence
 /// @param cure a command that solves it, or other advice
 /// @param listed its entry in the daemon's list of problems; empty if this command has found it on its host
-record Finding(String what, String cure, JsonObject listed) {
+/// @param cause the id of the listed problem from which it follows
+record Finding(String what, String cure, JsonObject listed, Optional<String> cause) {
     Finding(String what, String cure) {
-        this(what, cure, JsonObject.empty());
+        this(what, cure, JsonObject.empty(), Optional.empty());
     }
 
     boolean isNote() {

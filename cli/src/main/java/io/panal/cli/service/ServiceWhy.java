@@ -17,7 +17,9 @@ import io.panal.core.access.Operation;
 import io.panal.core.model.Label;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -45,23 +47,41 @@ final class ServiceWhy implements Subcommand.Action {
         Set<String> active = ProgressState.activeNodes(engine);
         ProgressState standing = ProgressState.of(service, tasks, active);
         long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
-        session.out()
-                .println("%d of %d tasks of %s run."
-                        .formatted(standing.running() - finished, standing.desired(), service.text("Spec.Name")));
+        String name = service.text("Spec.Name");
+        session.out().println(service.has("JobStatus")
+                ? ofJob(service, tasks, session)
+                : "%d of %d tasks of %s run.".formatted(standing.running() - finished, standing.desired(), name));
         if (finished > 0) {
             session.out()
                     .println(
                             "%d ended with status 0, so the restart policy starts no other; `docker service update --force %s` does."
-                                    .formatted(finished, service.text("Spec.Name")));
+                                    .formatted(finished, name));
         }
         new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
-        volumes(engine, service.text("Spec.Name")).forEach(session.out()::println);
+        volumes(engine, name).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
         ProblemList.concerning(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
             session.out().print(ScaleReport.of(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
         }
         return 0;
+    }
+
+    private static String ofJob(JsonObject job, List<JsonObject> tasks, Session session) {
+        List<String> states = tasks.stream()
+                .filter(task -> task.number("JobIteration.Index") == job.number("JobStatus.JobIteration.Index"))
+                .map(task -> task.text("Status.State"))
+                .toList();
+        String startedAt = job.text("JobStatus.LastExecution");
+        if (states.isEmpty() || startedAt.isEmpty()) {
+            return "Job %s has no run under way.".formatted(job.text("Spec.Name"));
+        }
+        return "The last run of job %s began %s; tasks that run: %d, that have completed: %d."
+                .formatted(
+                        job.text("Spec.Name"),
+                        Text.ago(startedAt, session.now()).toLowerCase(Locale.ROOT),
+                        Collections.frequency(states, "running"),
+                        Collections.frequency(states, "complete"));
     }
 
     /// A line for each pinned volume of the service; Docker daemons have none.

@@ -43,6 +43,18 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
                 .toList();
     }
 
+    /// The id of the entry that explains this one; empty if the list has none.
+    public Optional<String> causeOf(JsonObject effect) {
+        String object = effect.text("Follows");
+        return object.isEmpty()
+                ? Optional.empty()
+                : entries.stream()
+                        .filter(entry -> entry.text("Object.ID").equals(object) && entry.text("Follows").isEmpty())
+                        .filter(entry -> !entry.text("Object.Type").equals("route"))
+                        .map(entry -> entry.text("ID"))
+                        .findFirst();
+    }
+
     /// Two lines for each problem of these services, then of the nodes and of the whole swarm.
     ///
     /// @param services their ids

@@ -20,24 +20,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lists what is wrong: the worst first, and causes before what follows from them.
+/// Lists what is wrong: the worst first, and each cause with what follows from it.
 public final class Problems {
     /// The list crosses a link, and a person reads it.
     private static final int LISTED_MAX = 500;
 
     private static final Duration LEAST_LIFE_OF_ROOT = Duration.ofDays(30);
-
-    private static final Comparator<Problem> ORDER = Comparator.comparing(
-                    (Problem problem) -> problem.severity() == Severity.NOTE)
-            .thenComparing(problem -> !problem.follows().isEmpty())
-            .thenComparing(Problem::severity)
-            .thenComparing(Problem::kind)
-            .thenComparing(problem -> problem.object().name());
 
     private Problems() {}
 
@@ -109,7 +104,7 @@ public final class Problems {
     private static List<Problem> sorted(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
-        return byId.values().stream().sorted(ORDER).toList();
+        return Effects.arranged(byId.values());
     }
 
     /// The most severe problems, and a note that counts the others. Alerts need the whole list.
@@ -120,9 +115,14 @@ public final class Problems {
         String cause = "this list is full, and lacks %d more".formatted(all.size() - LISTED_MAX);
         Condition rest = Condition.note(Kind.DAEMON, cause, "cure the first ones")
                 .withSince(all.getLast().since());
-        Stream<Problem> worst =
-                all.stream().sorted(Comparator.comparing(Problem::severity)).limit(LISTED_MAX);
-        return Stream.concat(worst.sorted(ORDER), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
+        Set<String> worst = all.stream()
+                .sorted(Comparator.comparing(Problem::severity))
+                .limit(LISTED_MAX)
+                .map(Problem::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(
+                        all.stream().filter(problem -> worst.contains(problem.id())),
+                        Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
                 .toList();
     }
 

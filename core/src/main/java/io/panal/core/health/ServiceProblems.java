@@ -1,5 +1,6 @@
 package io.panal.core.health;
 
+import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.model.Condition;
@@ -22,6 +23,7 @@ import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,10 +41,14 @@ final class ServiceProblems {
     private static final Duration STOP_MARGIN = Duration.ofSeconds(18);
 
     private static final Duration RECOVERY_TIME = Duration.ofSeconds(15);
-    private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
 
-    private static final int SLOW_FAILURES = 3;
+    /// A worker of a queue may end by design, to free its memory, but not so soon.
+    private static final Duration SHORT_LIFE = Duration.ofMinutes(10);
+
     private static final Duration SLOW_LOOP = Duration.ofHours(1);
+
+    /// Those of SIGKILL and SIGTERM.
+    private static final List<Integer> STOP_STATUSES = List.of(137, 143);
 
     private final Observation seen;
     private final View view;
@@ -91,15 +97,53 @@ final class ServiceProblems {
                 slots.computeIfAbsent(slot, _ -> new ArrayList<>()).add(task);
             }
         }
+        Optional<Instant> outage = Outages.since(service, seen);
         return slots.values().stream()
-                .flatMap(slot -> ofSlot(service, slot).stream())
+                .flatMap(slot -> ofSlot(service, slot, outage.isPresent()).stream())
                 .findFirst()
                 .or(() -> paused(service))
+                .or(() -> outage.flatMap(since ->
+                        ofTasks(service, since, "its tasks are being replaced", "has the reason of each task")))
                 .or(() -> nowhere(service))
-                .or(() -> overloaded(service));
+                .or(() -> overloaded(service))
+                .or(() -> hungRun(service))
+                .or(() -> slots.values().stream()
+                        .flatMap(slot -> endedOnce(service, slot).stream())
+                        .findFirst())
+                .map(problem -> outage.isPresent() ? asOutage(problem, service) : problem);
     }
 
-    private Optional<Problem> ofSlot(Service service, List<Task> slot) {
+    private Problem asOutage(Problem problem, Service service) {
+        String cause = service.spec().extensions().dependsOn().keySet().stream()
+                .flatMap(name -> ServiceBindings.find(service, name, view).stream())
+                .filter(needed -> Outages.since(needed, seen).isPresent())
+                .map(needed -> needed.id().value())
+                .findFirst()
+                .orElse("");
+        return problem.withSeverity(Severity.CRITICAL)
+                .withCause(problem.cause() + "; no task is ready")
+                .following(problem.follows().isEmpty() ? cause : problem.follows());
+    }
+
+    /// A run of a scheduled job that has made the leader skip the next one.
+    private Optional<Problem> hungRun(Service service) {
+        Optional<Instant> startedAt = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
+        Optional<Instant> skipped = service.spec()
+                .settings()
+                .jobSchedule()
+                .flatMap(cron -> startedAt.map(seen::dated).flatMap(cron::next))
+                .filter(due -> due.plus(PLACEMENT_GRACE).isBefore(seen.now()));
+        if (skipped.isEmpty() || view.countOf(service.id()).live() == 0) {
+            return Optional.empty();
+        }
+        return found(
+                service,
+                startedAt.orElseThrow(),
+                "its last run has not ended, so none has started since the one that was due at " + skipped.get(),
+                "`docker service update --force %s` ends it and starts another; give its command a time limit");
+    }
+
+    private Optional<Problem> ofSlot(Service service, List<Task> slot, boolean isOutage) {
         slot.sort(Comparator.comparing(Task::isDesired)
                 .thenComparing(task -> task.meta().createdAt())
                 .reversed());
@@ -110,7 +154,9 @@ final class ServiceProblems {
         if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
             return Optional.empty();
         }
-        return crashing(service, slot).or(() -> crashingSlowly(service, slot)).or(() -> waiting(service, slot));
+        return crashing(service, slot)
+                .or(() -> waiting(service, slot, isOutage))
+                .or(() -> endingSlowly(service, slot));
     }
 
     private Optional<Problem> givenUp(Service service, Task last) {
@@ -154,14 +200,7 @@ final class ServiceProblems {
                         .runningSince()
                         .filter(begin -> seen.hasLasted(begin, needed))
                         .isPresent();
-        // Before there were jobs, people repeated a command with a long restart delay.
-        boolean isMeant = error.isEmpty()
-                && view.revisionOf(head)
-                        .spec()
-                        .restart()
-                        .delay()
-                        .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
-                        .isPresent();
+        boolean isMeant = error.isEmpty() && Outages.hasLongDelay(head, view);
         boolean awaitsRestart = head.desiredState() == TaskState.READY
                 && last.filter(task -> task.status().state() == TaskState.FAILED)
                         .isPresent()
@@ -189,31 +228,72 @@ final class ServiceProblems {
                 .orElse(Duration.ZERO);
     }
 
-    /// Tasks that run too long to count as crashes, and all fail in the same way.
-    private Optional<Problem> crashingSlowly(Service service, List<Task> slot) {
-        if (slot.size() <= SLOW_FAILURES) {
+    /// Two tasks in a row that ran too long to count as crashes, and ended by themselves within an hour.
+    private Optional<Problem> endingSlowly(Service service, List<Task> slot) {
+        if (!hasEndedEarly(slot, 1) || !hasEndedEarly(slot, 2)) {
             return Optional.empty();
         }
-        Task head = slot.getFirst();
-        Task last = slot.get(1);
-        Instant since = slot.get(SLOW_FAILURES).status().timestamp();
-        boolean isLoop = slot.subList(1, SLOW_FAILURES + 1).stream()
-                .allMatch(task -> task.status().state() == TaskState.FAILED
-                        && task.origin().equals(head.origin())
-                        && task.status().err().equals(last.status().err())
-                        && ranFor(task).compareTo(Task.Pace.STABLE_RUN) >= 0);
-        return !isLoop
-                        || since.plus(SLOW_LOOP).isBefore(last.status().timestamp())
-                        || seen.hasLasted(head.meta().createdAt(), ranFor(last).multipliedBy(2))
-                ? Optional.empty()
-                : ofTasks(
-                        service,
-                        since,
-                        "its tasks end again and again: " + last.status().err(),
-                        "shows the last output");
+        Duration longest = Collections.max(List.of(ranFor(slot.get(1)), ranFor(slot.get(2))));
+        if (longest.compareTo(Task.Pace.STABLE_RUN) < 0
+                || seen.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
+            return Optional.empty();
+        }
+        return ofOutput(service, slot.get(2), "its tasks end again and again: " + end(slot.get(1)));
     }
 
-    private Optional<Problem> waiting(Service service, List<Task> slot) {
+    /// The first end may be the beginning of a loop, or a user's `docker kill`.
+    private Optional<Problem> endedOnce(Service service, List<Task> slot) {
+        if (!hasEndedEarly(slot, 1)) {
+            return Optional.empty();
+        }
+        Task last = slot.get(1);
+        boolean isSignalled = last.status()
+                .containerStatus()
+                .filter(ended -> STOP_STATUSES.contains(ended.exitCode()))
+                .isPresent();
+        if (isSignalled
+                || ranFor(last).compareTo(Task.Pace.STABLE_RUN) < 0
+                || seen.hasLasted(last.status().timestamp(), ranFor(last).multipliedBy(2))) {
+            return Optional.empty();
+        }
+        return ofOutput(service, last, "a task has ended: " + end(last))
+                .map(problem -> problem.withSeverity(Severity.NOTE));
+    }
+
+    /// @param age 1 for the task before the slot's present one
+    private boolean hasEndedEarly(List<Task> slot, int age) {
+        if (slot.size() <= age
+                || !slot.getFirst().isLive()
+                || !slot.get(age).origin().equals(slot.getFirst().origin())) {
+            return false;
+        }
+        Task task = slot.get(age);
+        return task.status().state() == TaskState.COMPLETE
+                ? !Outages.hasLongDelay(task, view) && ranFor(task).compareTo(SHORT_LIFE) < 0
+                : task.status().state() == TaskState.FAILED && ranFor(task).compareTo(SLOW_LOOP) < 0;
+    }
+
+    private static String end(Task task) {
+        return "%s after %d s"
+                .formatted(
+                        task.status().err().isEmpty()
+                                ? "status 0"
+                                : task.status().err(),
+                        ranFor(task).toSeconds());
+    }
+
+    private Optional<Problem> ofOutput(Service service, Task first, String cause) {
+        String ifMeant = first.status().state() == TaskState.COMPLETE
+                ? "; if the command is meant to repeat, say so by `docker service update --restart-delay 10s %1$s`"
+                : "";
+        return found(
+                service,
+                first.status().timestamp(),
+                cause,
+                "`docker service logs --tail 20 %1$s` shows the last output" + ifMeant);
+    }
+
+    private Optional<Problem> waiting(Service service, List<Task> slot, boolean isOutage) {
         Task head = slot.getFirst();
         TaskStatus status = head.status();
         boolean awaitsPredecessor = slot.stream()
@@ -234,7 +314,8 @@ final class ServiceProblems {
                 && !status.is(Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
-        if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
+        if (!isOutage
+                && !seen.hasLasted(since, isRefused || culprit(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
             return Optional.empty();
         }
         Stream<Node> suspects = head.isAssigned() ? Stream.empty() : missed.stream();
@@ -242,7 +323,14 @@ final class ServiceProblems {
                         ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
-        return ofTasks(service, since, "a task " + awaited(head, volumes), "has the reason of each task and node")
+        String before = slot.size() > 1 && slot.get(1).status().state() == TaskState.FAILED
+                ? "; the one before it failed: " + slot.get(1).status().err()
+                : "";
+        return ofTasks(
+                        service,
+                        since,
+                        "a task " + awaited(head, volumes) + before,
+                        "has the reason of each task and node")
                 .map(problem -> problem.following(culprit(head).or(() -> lost)));
     }
 
@@ -375,7 +463,7 @@ final class ServiceProblems {
     /// @param cure a format for the service's name
     private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {
         String name = service.spec().name();
-        Severity severity = view.countOf(service.id()).running() == 0 ? Severity.CRITICAL : Severity.WARNING;
+        Severity severity = Outages.hasReadyTask(service, view) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
                 Problem.Subject.of(service),
                 new Condition(

@@ -2,8 +2,10 @@ package io.panal.core.health;
 
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
@@ -89,7 +91,18 @@ final class VolumeProblems {
                 : volume.meta().updatedAt();
         String cause = "volume %s %s"
                 .formatted(volume.name(), what.formatted(volume.home().hostname()));
-        return Optional.of(Condition.critical(Kind.VOLUMES, cause, cure).withSince(seen.dated(stamp)));
+        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), seen.dated(stamp), cause, cure));
+    }
+
+    /// By what clients feel. Nobody misses an unused volume while its node is away, but its loss is news.
+    private Severity severity() {
+        List<Service> users = VolumeClaims.users(volume.name(), seen.view());
+        if (users.isEmpty()) {
+            return owner.filter(Node::isDown).isPresent() ? Severity.NOTE : Severity.WARNING;
+        }
+        boolean isReplicated = volume.condition().state() != Volume.State.MISSING
+                && users.stream().allMatch(user -> Outages.hasReadyTask(user, seen.view()));
+        return isReplicated ? Severity.WARNING : Severity.CRITICAL;
     }
 
     private Optional<Condition> transfer() {

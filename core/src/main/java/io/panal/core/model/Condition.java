@@ -112,18 +112,23 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Run `panal route ls`, and look its status up in [Route errors](routes.md#route-errors).
         ROUTES,
-        /// A service does not run as you have ordered. Its tasks fail twice in a row within their first
-        /// minute, three times alike within an hour, once for lack of memory, or for good. A task finds no
-        /// node for 10 seconds, has not started after five minutes, or does not stop. An update is paused, no
-        /// node suits a global service, or the load has needed more tasks than the service's maximum for 20
-        /// seconds.
+        /// A service has had no ready task for 30 seconds, which is critical whatever the reason. Or it does not
+        /// run as you have ordered. Its tasks fail twice in a row within an hour each, once for lack of memory,
+        or
+        /// for good; or they end twice with status 0 within ten minutes each. The first such end is a note. A
+        task
+        /// finds no node for 10 seconds, has not started after five minutes, or does not stop. A run of a
+        /// scheduled job lasts beyond the next one's time. An update is paused, no node suits a global service,
+        or
+        /// the load has needed more tasks than the service's maximum for 20 seconds.
         ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).
         SERVICES,
         /// A stored `io.panal.*` label is unknown, misplaced or wrong, or two services give a volume labels that
         /// contradict each other. An earlier release may have accepted it. The object's other labels still
-        /// count, but a service with a wrong label of routes has no route, and one with a wrong label of scaling
+        /// count, but a service with a wrong label of routes has no route, and one with a wrong label of
+        scaling
         /// keeps its count.
         ///
         /// Correct [the label](labels.md), and deploy again.

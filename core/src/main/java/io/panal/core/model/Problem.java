@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param since the problem's beginning, by the clock of the node that has observed it
 /// @param cause one sentence that names the object
 /// @param cure advice; a command in it stands between backticks
-/// @param follows the id of the node whose own problem explains this one; empty if there is none
+/// @param follows the id of the node or service whose problem explains this one; empty if there is none
 /// @param refersToTasks whether the cure only sends the reader to `panal service why`
 public record Problem(
         String id,
@@ -90,7 +90,14 @@ public record Problem(
     }
 
     public Problem following(Optional<Node> node) {
-        String nodeId = node.map(culprit -> culprit.id().value()).orElse("");
-        return new Problem(id, kind, severity, object, since, cause, cure, nodeId, refersToTasks);
+        return following(node.map(culprit -> culprit.id().value()).orElse(""));
+    }
+
+    public Problem following(String objectId) {
+        return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks);
+    }
+
+    public Problem withSeverity(Severity other) {
+        return new Problem(id, kind, other, object, since, cause, cure, follows, refersToTasks);
     }
 }

@@ -80,9 +80,9 @@ class ProblemsTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             ready       | ''
-            down        | CRITICAL volume db is on w, which is down > start the node[^`]*
-            removed     | CRITICAL .* was removed from the swarm > `panal volume forget db`.*
-            missing     | CRITICAL volume db is missing on w, or has become empty > .*
+            down        | NOTE volume db is on w, which is down > start the node[^`]*
+            removed     | WARNING .* was removed from the swarm > `panal volume forget db`.*
+            missing     | WARNING volume db is missing on w, or has become empty > .*
             move failed | WARNING the last move or restore of volume db failed: full.*
             long ago    | ''
             no backup   | WARNING the last backup of volume db failed, and there is no good one: full.*

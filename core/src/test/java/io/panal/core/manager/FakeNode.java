@@ -110,6 +110,10 @@ final class FakeNode {
                         .because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)"));
     }
 
+    void completeTask(Id<Task> task, Instant now) {
+        tasks.put(task, TaskStatus.of(now, TaskState.COMPLETE, "finished"));
+    }
+
     long running() {
         return tasks.values().stream()
                 .filter(status -> status.state() == TaskState.RUNNING)

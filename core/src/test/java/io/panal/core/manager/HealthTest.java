@@ -29,8 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HealthTest {
     private final FakeCluster cluster = FakeCluster.of(2);
 
+    private List<Problem> withNotes() {
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO));
+    }
+
     private List<Problem> problems() {
-        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)).stream()
+        return withNotes().stream()
                 .filter(problem -> problem.severity() != Condition.Severity.NOTE)
                 .toList();
     }
@@ -55,8 +59,13 @@ class HealthTest {
     }
 
     private static ServiceSpec spec(String template, String mode) {
-        String json = "{`Name`: `web`, `Mode`: {%s}, `TaskTemplate`: {%s}}"
+        return spec(template, mode, "");
+    }
+
+    private static ServiceSpec spec(String template, String mode, String labels) {
+        String json = "{`Name`: `web`, `Labels`: {%s}, `Mode`: {%s}, `TaskTemplate`: {%s}}"
                 .formatted(
+                        labels,
                         mode.matches("[0-9]+")
                                 ? "`Replicated`: {`Replicas`: %s}".formatted(mode)
                                 : "`%s`: {}".formatted(mode),
@@ -89,8 +98,8 @@ class HealthTest {
             bad  | 1             | ,`RestartPolicy`: {`Delay`: 3600000000000}    | 30  | a task has failed
             done | ReplicatedJob | ''                                            | 400 | ''
             done | 1             | ,`RestartPolicy`: {`Delay`: 60000000000}      | 400 | ''
-            slow | 1             | ''                                            | 200 | ''
-            slow | 1             | ''                                            | 310 | waits for its image
+            slow | 1             | ''                                            | 28  | ''
+            slow | 1             | ''                                            | 31  | no task is ready
             web  | 3             | ,`Placement`: {`Constraints`: [`node.id==x`]} | 15  | is not placed: no suitable node
             web  | Global        | ,`Placement`: {`Constraints`: [`node.id==x`]} | 1   | no node suits it
             web  | 0             | ''                                            | 400 | ''
@@ -105,20 +114,78 @@ class HealthTest {
                 .allMatch(problem -> problem.cause().contains(cause));
     }
 
-    @Test
-    void tasksThatEachFailAfterAMinuteAreALoopUntilOneLasts() {
+    @ParameterizedTest
+    @CsvSource({"true, non-zero exit (1)", "false, status 0"})
+    void tasksThatEndEverySeventySecondsAreALoopUntilOneLasts(boolean crashes, String cause) {
         Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
-        for (int failures = 0; failures < 3; failures++) {
-            staysQuiet(80);
+        for (int ends = 0; ends < 2; ends++) {
+            staysQuiet(75);
             Task task = cluster.running(web).getFirst();
             FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
-            node.crashTask(task.id(), cluster.now);
+            if (crashes) {
+                node.crashTask(task.id(), cluster.now);
+            } else {
+                node.completeTask(task.id(), cluster.now);
+            }
             cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+            cluster.advance(Duration.ofSeconds(1));
+            assertThat(withNotes()).singleElement().asString().contains(cause);
         }
-        cluster.advance(Duration.ofSeconds(40));
+        cluster.advance(Duration.ofSeconds(70));
+
         assertThat(problems()).singleElement().asString().contains("again and again");
-        cluster.advance(Duration.ofMinutes(4));
-        staysQuiet(1);
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(withNotes()).isEmpty();
+    }
+
+    @Test
+    void anOutageCountsFromTheLastReadyTaskAndOutlastsUpdatesAndLeaders() {
+        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
+        staysQuiet(100);
+        String nowhere = "`ContainerSpec`: {`Image`: `web`}, `Placement`: {`Constraints`: [`node.id==x%d`]}";
+
+        for (int update = 0; update < 5; update++) {
+            cluster.update(web, spec(nowhere.formatted(update), "1"));
+            staysQuiet(5);
+        }
+        cluster.advance(Duration.ofSeconds(35));
+        cluster.changeLeader();
+
+        assertThat(problems()).singleElement().asString().contains("CRITICAL", "no suitable node", "no task is ready");
+    }
+
+    @Test
+    void aDeadNodeComesFirstThenWhatClientsMissAndAnUnusedVolumeIsANote() {
+        FakeNode dead = cluster.nodes.lastEntry().getValue();
+        String template =
+                "`ContainerSpec`: {`Image`: `web`, `Mounts`: [{`Type`: `volume`, `Source`: `%s`, `Target`: `/d`}]},"
+                        + "`Placement`: {`Constraints`: [`node.id==%s`]}";
+        Id<Service> web = cluster.create(spec(template.formatted("unused", dead.id), "1"));
+        staysQuiet(10);
+        cluster.ask(new Command.RemoveService(web));
+        cluster.create(spec(template.formatted("db", dead.id), "1"));
+        staysQuiet(10);
+
+        dead.isUp = false;
+        cluster.advance(Duration.ofSeconds(55));
+
+        assertThat(withNotes().stream().skip(1))
+                .allMatch(effect -> effect.follows().equals(dead.id.value()))
+                .map(effect -> effect.severity() + " " + effect.object().shown())
+                .containsExactly("CRITICAL volume/db", "CRITICAL service/web", "NOTE volume/unused");
+    }
+
+    @Test
+    void aScheduledJobThatHangsIsNamedUntilItIsForced() {
+        String template = "`ContainerSpec`: {`Image`: `%s`}, `ForceUpdate`: %d";
+        String labels = "`io.panal.schedule`: `{\\`cron\\`: \\`* * * * *\\`}`";
+        Id<Service> job = cluster.create(spec(template.formatted("web", 0), "ReplicatedJob", labels));
+        cluster.advance(Duration.ofSeconds(135));
+        assertThat(problems()).singleElement().asString().contains("its last run has not ended", "--force");
+
+        cluster.update(job, spec(template.formatted("done", 1), "ReplicatedJob", labels));
+
+        staysQuiet(200);
     }
 
     @Test

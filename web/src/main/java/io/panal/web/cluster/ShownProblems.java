@@ -18,6 +18,7 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
 
     /// @param type the type of the object
     /// @param cause empty, as is the cure, if the visitor may not read it
+    /// @param follows the id of the problem that explains this one; empty if there is none
     public record Shown(
             String id,
             String severity,
@@ -26,7 +27,7 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
             String name,
             String since,
             String cause,
-            String cure) {}
+            String cure, String follows) {}
 
     public static ShownProblems read(DaemonAddress manager, boolean isReader) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
@@ -34,12 +35,12 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
             return new ShownProblems(
                     list.isPresent(),
                     list.map(ProblemList::problems).orElse(List.of()).stream()
-                            .map(problem -> shown(problem, isReader))
+                            .map(problem -> shown(problem, list.orElseThrow(), isReader))
                             .toList());
         }
     }
 
-    private static Shown shown(JsonObject problem, boolean isReader) {
+    private static Shown shown(JsonObject problem, ProblemList list, boolean isReader) {
         boolean isHidden = isReader && NOT_FOR_READERS.contains(problem.text("Kind"));
         return new Shown(
                 problem.text("ID"),
@@ -49,6 +50,6 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
                 problem.text("Object.Name"),
                 problem.text("Since"),
                 isHidden ? "" : problem.text("Cause"),
-                isHidden ? "" : problem.text("Cure"));
+                isHidden ? "" : problem.text("Cure"), list.causeOf(problem).orElse(""));
     }
 }

@@ -1,0 +1,81 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Finds services that should serve and have no ready task. Their tasks show since when, so a new leader knows it.
+final class Outages {
+    private static final Duration GRACE = Duration.ofSeconds(30);
+    private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
+
+    private Outages() {}
+
+    static boolean hasReadyTask(Service service, View view) {
+        return view.tasksOf(service.id()).stream()
+                .anyMatch(task -> task.isDesired()
+                        && task.status().state() == TaskState.RUNNING
+                        && task.nodeId()
+                                .flatMap(view.nodes()::find)
+                                .filter(Node::isDown)
+                                .isEmpty());
+    }
+
+    /// The time stamp of an outage's beginning.
+    ///
+    /// @return empty in its first 30 s, and for a job, a command that has done its work, and a service that sleeps
+    static Optional<Instant> since(Service service, Observation seen) {
+        View view = seen.view();
+        if (service.jobStatus().isPresent() || hasReadyTask(service, view)) {
+            return Optional.empty();
+        }
+        List<Task> tasks = view.tasksOf(service.id()).stream()
+                .filter(task -> task.desiredState().compareTo(TaskState.REMOVE) < 0)
+                .toList();
+        if (tasks.stream().noneMatch(Task::isDesired) || isPeriodic(tasks, view)) {
+            return Optional.empty();
+        }
+        Instant lastStarted = tasks.stream()
+                .flatMap(task -> task.pace().runningSince().stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+        Instant lastStopped = tasks.stream()
+                .filter(task -> task.pace().runningSince().isPresent())
+                .map(task ->
+                        task.isEnded() ? task.status().timestamp() : task.meta().updatedAt())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+        return tasks.stream()
+                .filter(task -> task.pace().runningSince().isEmpty())
+                .filter(task -> task.isDesired() || task.meta().createdAt().isAfter(lastStarted))
+                .map(task -> task.meta().createdAt())
+                .min(Comparator.naturalOrder())
+                .map(firstAttempt -> firstAttempt.isAfter(lastStopped) ? firstAttempt : lastStopped)
+                .filter(begin -> seen.hasLasted(begin, GRACE));
+    }
+
+    private static boolean isPeriodic(List<Task> tasks, View view) {
+        return tasks.stream()
+                .filter(Task::isEnded)
+                .max(Comparator.comparing(task -> task.status().timestamp()))
+                .filter(last -> last.status().state() == TaskState.COMPLETE && hasLongDelay(last, view))
+                .isPresent();
+    }
+
+    /// Before there were jobs, people repeated a command with a long restart delay.
+    static boolean hasLongDelay(Task task, View view) {
+        return view.revisionOf(task)
+                .spec()
+                .restart()
+                .delay()
+                .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
+                .isPresent();
+    }
+}
