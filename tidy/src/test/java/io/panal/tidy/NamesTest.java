@@ -84,6 +84,10 @@ class NamesTest {
     /// The formatter once broke a comment so that its last word became a constant.
     @Test
     void enumConstantsAreCapitals() {
-        fields().that().haveModifier(JavaModifier.ENUM).should().haveNameMatching("[A-Z0-9_]+").check(Code.MAIN);
+        fields().that()
+                .haveModifier(JavaModifier.ENUM)
+                .should()
+                .haveNameMatching("[A-Z0-9_]+")
+                .check(Code.MAIN);
     }
 }

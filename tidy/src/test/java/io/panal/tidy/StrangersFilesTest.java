@@ -28,6 +28,7 @@ class StrangersFilesTest {
     /// These open whatever has the name: a link's target, a FIFO, a device. Some also read without a limit.
     private static final String OPENS = WALKS
             + "|Files\\.(new[A-Z]\\w+|read(AllBytes|AllLines|String)|lines|list|write\\w*|copy|mismatch|setLastModifiedTime)"
+            + "|Directories\\.\\w+"
             + "|(Asynchronous)?FileChannel\\.open|(File(Input|Output)Stream|File(Reader|Writer)|RandomAccessFile)\\.<init>";
 
     /// Who calls one of these has a stranger's paths, or runs under a stranger's root.
@@ -83,6 +84,7 @@ class StrangersFilesTest {
                 .containsExactlyInAnyOrder(
                         "Accounts.java",
                         "Machines.java", // for FileHandle.inside
+                        "MountTargets.java", // compares a target in a container with /dev/shm
                         "SharedNamespaces.java"); // mounts /dev/shm for --ipc host
     }
 

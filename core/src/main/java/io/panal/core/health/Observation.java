@@ -12,8 +12,9 @@ import java.util.Map;
 ///
 /// @param now the leader's clock
 /// @param ahead by how much the state's time stamps are ahead of that clock
-/// @param setAside the services on which the leader's work has failed, each with its exception
-public record Observation(View view, Id<Node> leader, Instant now, Duration ahead, Map<Id<Service>, String> setAside) {
+/// @param quarantined the services on which the leader's work has failed, each with its exception
+public record Observation(
+        View view, Id<Node> leader, Instant now, Duration ahead, Map<Id<Service>, String> quarantined) {
     public Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
         this(view, leader, now, ahead, Map.of());
     }

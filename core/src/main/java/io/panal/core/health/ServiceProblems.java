@@ -61,14 +61,14 @@ final class ServiceProblems {
                 .services()
                 .all()
                 .forEach(service ->
-                        rules.setAside(service).or(() -> rules.of(service)).ifPresent(found::add));
+                        rules.quarantined(service).or(() -> rules.of(service)).ifPresent(found::add));
         seen.view().nodes().all().forEach(node -> rules.unstopped(node).ifPresent(found::add));
         return found;
     }
 
-    private Optional<Problem> setAside(Service service) {
+    private Optional<Problem> quarantined(Service service) {
         String name = service.spec().name();
-        return Optional.ofNullable(seen.setAside().get(service.id()))
+        return Optional.ofNullable(seen.quarantined().get(service.id()))
                 .map(failure -> Problem.of(
                         Problem.Subject.of(service),
                         Condition.critical(

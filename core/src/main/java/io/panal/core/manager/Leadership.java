@@ -57,7 +57,7 @@ final class Leadership {
     private final SteadyTime time;
     private final Dispatcher dispatcher;
     private final Quarantine quarantine;
-    private Map<Id<Service>, String> setAside = Map.of();
+    private Map<Id<Service>, String> quarantined = Map.of();
     private final Deque<Asked> requests = new ArrayDeque<>();
     private final Id<Node> self;
     private final MemberReconciler members;
@@ -172,7 +172,7 @@ final class Leadership {
             batchChanges = Math.min(limits.batchChanges(), batchChanges * 2);
             follow(done.get().changes(), event.view());
         }
-        for (Id<Service> service : setAside.keySet()) {
+        for (Id<Service> service : quarantined.keySet()) {
             // Only a spec that has changed gets another chance at once.
             if (view.services().find(service).isPresent()
                     && !view.services()
@@ -296,9 +296,9 @@ final class Leadership {
         }
         effects.addAll(dispatcher.orders(view, now));
         quarantine.takeFaults().forEach(fault -> effects.add(new ManagerEffect.Survived(fault)));
-        if (!setAside.equals(quarantine.reasons())) {
-            setAside = quarantine.reasons();
-            effects.add(new ManagerEffect.SetAside(setAside));
+        if (!quarantined.equals(quarantine.reasons())) {
+            quarantined = quarantine.reasons();
+            effects.add(new ManagerEffect.SetAside(quarantined));
         }
     }
 

@@ -123,8 +123,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         SERVICES,
         /// A stored `io.panal.*` label is unknown, misplaced or wrong, or two services give a volume labels that
         /// contradict each other. An earlier release may have accepted it. The object's other labels still
-        /// count, but a service with a wrong label of routes has no route, and one with a wrong label of scaling
-        /// keeps its count.
+        /// count, but a service with a wrong label of routes has no route, and one with a wrong label of
+        /// scaling keeps its count.
         ///
         /// Correct [the label](labels.md), and deploy again.
         LABELS,

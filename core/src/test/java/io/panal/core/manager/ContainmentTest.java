@@ -80,7 +80,7 @@ class ContainmentTest {
 
     private List<Problem> problems() {
         return Problems.of(
-                new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO, cluster.setAside));
+                new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO, cluster.quarantined));
     }
 
     @Test
@@ -147,7 +147,7 @@ class ContainmentTest {
         assertThat(cluster.ask(new Command.RemoveService(bad.id()))).isInstanceOf(Response.Done.class);
         cluster.advance(Duration.ofSeconds(10));
         assertThat(cluster.view.tasksOf(bad.id())).isEmpty();
-        assertThat(cluster.setAside).isEmpty();
+        assertThat(cluster.quarantined).isEmpty();
     }
 
     @Test

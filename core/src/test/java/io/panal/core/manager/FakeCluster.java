@@ -46,7 +46,7 @@ final class FakeCluster {
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     Manager manager = new Manager();
     View view = View.EMPTY;
-    Map<Id<Service>, String> setAside = Map.of();
+    Map<Id<Service>, String> quarantined = Map.of();
     Consumer<Quarantine.Fault> survived = fault -> {
         throw new AssertionError(fault.subject(), fault.cause());
     };
@@ -247,7 +247,7 @@ final class FakeCluster {
                             }
                         });
             case ManagerEffect.Survived(var fault) -> survived.accept(fault);
-            case ManagerEffect.SetAside(var services) -> setAside = services;
+            case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.EndSession _, ManagerEffect.Measured _, ManagerEffect.OfMembers _ -> {}
         }
     }

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TaskTemplateTest {
-    private static final TaskTemplate TEMPLATE = TaskTemplate.ofAny(Map.of("zone", "east"));
+    /// A new one each time, because its templates share a budget.
+    private static TaskTemplate template() {
+        return TaskTemplate.ofAny(Map.of("zone", "east"));
+    }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '¦', textBlock = """
@@ -28,13 +31,13 @@ class TaskTemplateTest {
             {{`{{.Name}}`}} {{"{{"}}{{/* nothing */}}                      ¦ {{.Name}} {{
             """)
     void takesGosTemplateLanguage(String text, String expanded) {
-        assertThat(TEMPLATE.expand(text)).contains(expanded);
+        assertThat(template().expand(text)).contains(expanded);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{{.Task.Slott}}", "{{.Service.Labels.missing}}", "{{json .}}", "{{.Task.ID", "{{end}}"})
     void refusesWhatSwarmRefuses(String text) {
-        assertThat(TEMPLATE.expand(text)).isEmpty();
+        assertThat(template().expand(text)).isEmpty();
     }
 
     @Test
@@ -62,7 +65,7 @@ class TaskTemplateTest {
                 "{{" + "(".repeat(50_000) + "}}",
                 "{{if 1}}".repeat(50_000));
 
-        assertThat(greedy).allMatch(text -> TEMPLATE.expand(text).isEmpty());
+        assertThat(greedy).allMatch(text -> template().expand(text).isEmpty());
     }
 
     @Test
@@ -77,7 +80,7 @@ class TaskTemplateTest {
             List<String> chosen = random.ints(1 + random.nextInt(4), 0, words.size())
                     .mapToObj(words::get)
                     .toList();
-            valid += TEMPLATE.expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
+            valid += template().expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
         }
 
         assertThat(valid).isBetween(1, 10_000);

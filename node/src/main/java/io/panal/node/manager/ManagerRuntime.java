@@ -145,7 +145,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
     private volatile Optional<Waits.Work> commit = Optional.empty();
     private volatile long leadingTerm;
-    private volatile Map<Id<Service>, String> setAside = Map.of();
+    private volatile Map<Id<Service>, String> quarantined = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
@@ -201,7 +201,7 @@ public final class ManagerRuntime implements AutoCloseable {
     void led(long term) {
         leadingTerm = term;
         loads = Map.of();
-        setAside = Map.of();
+        quarantined = Map.of();
         LOG.log(
                 INFO,
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
@@ -419,7 +419,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 self,
                 now,
                 Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)),
-                setAside);
+                quarantined);
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -643,7 +643,7 @@ public final class ManagerRuntime implements AutoCloseable {
                                         fault.subject(),
                                         fault.cause(),
                                         List.of(fault.cause().getStackTrace())));
-            case ManagerEffect.SetAside(var services) -> setAside = services;
+            case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.Measured(var services) -> loads = services;
             case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));
         }
