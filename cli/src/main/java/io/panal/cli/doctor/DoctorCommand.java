@@ -173,8 +173,10 @@ public final class DoctorCommand implements Subcommand.Action {
                 .filter(kind -> isInSwarm || (kind != Kind.CLOCK && kind != Kind.PORTS))
                 .forEach(kind -> checks.putIfAbsent(kind.word(), List.of()));
         list.entries()
-                .forEach(entry ->
-                        add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry, list.causeOf(entry))));
+                .forEach(entry -> add(
+                        checks,
+                        entry.text("Kind"),
+                        new Finding(entry.text("Cause"), entry.text("Cure"), entry, list.causeOf(entry))));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
             String runtime = inTime(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
@@ -226,12 +228,15 @@ public final class DoctorCommand implements Subcommand.Action {
             if (findings.isEmpty()) {
                 session.out().println("ok     " + name);
             }
-            List<Finding> causes = findings.stream().filter(finding -> finding.cause().isEmpty()).toList();
+            List<Finding> causes = findings.stream()
+                    .filter(finding -> finding.cause().isEmpty())
+                    .toList();
             for (Finding cause : causes) {
                 session.out().print(lines(name, cause, session));
                 checks.values().stream()
                         .flatMap(List::stream)
-                        .filter(effect -> effect.cause().equals(Optional.of(cause.listed().text("ID"))))
+                        .filter(effect ->
+                                effect.cause().equals(Optional.of(cause.listed().text("ID"))))
                         .sorted(Comparator.comparing(Finding::isNote))
                         .map(effect -> lines(effect.listed().text("Kind"), effect, session))
                         .forEach(lines -> session.out().print(lines.indent(7)));
@@ -245,9 +250,13 @@ public final class DoctorCommand implements Subcommand.Action {
     private static String lines(String check, Finding finding, Session session) {
         JsonObject listed = finding.listed();
         String since = listed.has("Since") && !finding.isNote()
-                ? " (%s, began %s)".formatted(listed.text("Severity"), Text.ago(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
+                ? " (%s, began %s)"
+                        .formatted(
+                                listed.text("Severity"),
+                                Text.ago(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
                 : "";
-        return "%-6s %s: %s%s\n       > %s\n".formatted(finding.isNote() ? "note" : "WRONG", check, finding.what(), since, finding.cure());
+        return "%-6s %s: %s%s\n       > %s\n"
+                .formatted(finding.isNote() ? "note" : "WRONG", check, finding.what(), since, finding.cure());
     }
 
     /// The address of a check's entry in the manual: in the source tree that the program runs from, or else where the

@@ -48,9 +48,12 @@ final class ServiceWhy implements Subcommand.Action {
         ProgressState standing = ProgressState.of(service, tasks, active);
         long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
         String name = service.text("Spec.Name");
-        session.out().println(service.has("JobStatus")
-                ? ofJob(service, tasks, session)
-                : "%d of %d tasks of %s run.".formatted(standing.running() - finished, standing.desired(), name));
+        session.out()
+                .println(
+                        service.has("JobStatus")
+                                ? ofJob(service, tasks, session)
+                                : "%d of %d tasks of %s run."
+                                        .formatted(standing.running() - finished, standing.desired(), name));
         if (finished > 0) {
             session.out()
                     .println(

@@ -49,7 +49,8 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
         return object.isEmpty()
                 ? Optional.empty()
                 : entries.stream()
-                        .filter(entry -> entry.text("Object.ID").equals(object) && entry.text("Follows").isEmpty())
+                        .filter(entry -> entry.text("Object.ID").equals(object)
+                                && entry.text("Follows").isEmpty())
                         .filter(entry -> !entry.text("Object.Type").equals("route"))
                         .map(entry -> entry.text("ID"))
                         .findFirst();

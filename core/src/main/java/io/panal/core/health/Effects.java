@@ -19,7 +19,8 @@ final class Effects {
 
     private Effects() {}
 
-    /// The causes, the worst first, each followed by its effects. An effect whose cause is not listed counts as one.
+    /// The causes, the worst first, each followed by its effects. An effect whose cause is not listed counts as
+    /// one.
     static List<Problem> arranged(Collection<Problem> found) {
         List<Problem> sorted = found.stream().sorted(ORDER).toList();
         Map<String, Problem> worstOfObject = new TreeMap<>();

@@ -27,7 +27,8 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
             String name,
             String since,
             String cause,
-            String cure, String follows) {}
+            String cure,
+            String follows) {}
 
     public static ShownProblems read(DaemonAddress manager, boolean isReader) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
@@ -50,6 +51,7 @@ public record ShownProblems(boolean lists, List<Shown> problems) {
                 problem.text("Object.Name"),
                 problem.text("Since"),
                 isHidden ? "" : problem.text("Cause"),
-                isHidden ? "" : problem.text("Cure"), list.causeOf(problem).orElse(""));
+                isHidden ? "" : problem.text("Cure"),
+                list.causeOf(problem).orElse(""));
     }
 }
