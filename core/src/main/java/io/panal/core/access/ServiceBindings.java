@@ -17,18 +17,29 @@ public final class ServiceBindings {
     private ServiceBindings() {}
 
     /// Whether a service may have the other as its auth service, or depend on it.
-    public static boolean reaches(Service asker, ServiceSpec other) {
+    public static boolean reaches(Service asker, ServiceSpec other, View view) {
         String stack = Stacks.of(other.labels());
         String bound = of(asker).get(other.name());
         return !asker.isConfined()
                 || stack.equals(Stacks.of(asker.spec().labels()))
                 || stack.equals(bound)
-                || Author.ANY_STACK.equals(bound);
+                || Author.ANY_STACK.equals(bound)
+                || (bound == null && wasJudged(asker, other, view));
+    }
+
+    /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full name
+    /// of another stack's service only then.
+    private static boolean wasJudged(Service asker, ServiceSpec other, View view) {
+        boolean isFullName = other.name().startsWith(Stacks.of(other.labels()) + "_")
+                && !other.name().startsWith(Stacks.of(asker, view) + "_");
+        boolean isOlder = view.serviceNamed(other.name()).stream()
+                .anyMatch(stored -> stored.meta().createdAt().isBefore(asker.meta().createdAt()));
+        return (isFullName || isOlder) && names(asker.spec()).anyMatch(other.name()::equals);
     }
 
     /// The service that a full name in the asker's labels means.
     public static Optional<Service> find(Service asker, String name, View view) {
-        return view.serviceNamed(name).filter(other -> reaches(asker, other.spec()));
+        return view.serviceNamed(name).filter(other -> reaches(asker, other.spec(), view));
     }
 
     /// The deployment to store with a service that has passed [Deployer]. An administrator vouches only for names

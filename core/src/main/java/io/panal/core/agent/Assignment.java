@@ -127,7 +127,8 @@ public record Assignment(
     }
 
     public TaskTemplate template(Id<Node> node, Node.Description description) {
-        return new TaskTemplate(subject(node), service.labels(), node, description);
+        var template = new TaskTemplate(subject(node), service.labels(), node, description);
+        return service.isConfined() ? template.confined() : template;
     }
 
     /// A task's use of a pinned volume.

@@ -6,12 +6,15 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskTemplate;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Judges what a spec becomes when its templates are filled in for each of its tasks.
@@ -21,6 +24,9 @@ public final class ExpansionBudget {
 
     /// A node writes a file once for each target, into its memory.
     private static final int FILES_BYTES_MAX = 64 << 20;
+
+    /// The same for all tasks of a deployer's stack, because no container's limit covers that memory.
+    private static final int STACK_FILES_BYTES_MAX = 128 << 20;
 
     private ExpansionBudget() {}
 
@@ -44,25 +50,49 @@ public final class ExpansionBudget {
 
     /// What a deployer's stack would have beyond its share; empty if it fits.
     public static Optional<String> excessOfStack(ServiceSpec spec, String stack, View view) {
-        return excess(spec, view.servicesOfStack(stack), STACK_BYTES_MAX, view);
+        Collection<Service> services = view.servicesOfStack(stack);
+        TaskTemplate template = TaskTemplate.ofAny(spec.labels()).confined();
+        if (spec.taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.env().stream())
+                .anyMatch(variable -> template.expand(variable).isEmpty())) {
+            return Optional.of("templates in ContainerSpec.Env that need so much work");
+        }
+        return excess(spec, services, STACK_BYTES_MAX, view)
+                .or(() -> growth(spec, services, each -> copiedBytes(each, view)) > STACK_FILES_BYTES_MAX
+                        ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
+                                .formatted(STACK_FILES_BYTES_MAX >> 20))
+                        : Optional.empty());
     }
 
-    /// A change that adds nothing always passes, so that a service beyond the budget can be scaled down.
     private static Optional<String> excess(ServiceSpec spec, Collection<Service> services, int bytesMax, View view) {
-        long bytes = bytes(spec, view);
-        if (bytes == 0
-                || bytes
-                        <= view.serviceNamed(spec.name())
-                                .map(stored -> bytes(stored.spec(), view))
-                                .orElse(0L)) {
-            return Optional.empty();
-        }
-        for (Service other : services) {
-            bytes += bytes > bytesMax || other.spec().name().equals(spec.name()) ? 0 : bytes(other.spec(), view);
-        }
-        return bytes > bytesMax
+        return growth(spec, services, each -> bytes(each, view)) > bytesMax
                 ? Optional.of("templates that become more than %d MiB for all tasks together".formatted(bytesMax >> 20))
                 : Optional.empty();
+    }
+
+    /// The sum to which the services would grow; 0 if the change adds nothing, so that a service beyond a budget
+    /// can be scaled down.
+    private static double growth(ServiceSpec spec, Collection<Service> services, ToLongFunction<ServiceSpec> measure) {
+        long bytes = measure.applyAsLong(spec);
+        Predicate<ServiceSpec> isReplaced = stored -> stored.name().equals(spec.name());
+        if (bytes == 0 || bytes <= services.stream().map(Service::spec).filter(isReplaced).mapToLong(measure).sum()) {
+            return 0;
+        }
+        return (double) bytes + services.stream().map(Service::spec).filter(isReplaced.negate()).mapToLong(measure).asDoubleStream().sum();
+    }
+
+    /// An update may pause for ever, so tasks with larger files count until they are replaced.
+    private static long copiedBytes(ServiceSpec spec, View view) {
+        ToLongFunction<TaskSpec> size = task -> task.containerSpec()
+                .map(container -> TaskPayloads.storedBytes(container, view))
+                .orElse(0L);
+        long each = size.applyAsLong(spec.taskTemplate());
+        return tasks(spec, view) * each
+                + view.serviceNamed(spec.name()).stream()
+                        .flatMap(stored -> view.tasksOf(stored.id()).stream())
+                        .filter(Task::isLive)
+                        .mapToLong(task -> Math.max(0, size.applyAsLong(view.revisionOf(task).spec()) - each))
+                        .sum();
     }
 
     /// Tasks of earlier revisions get the new labels too, as long as they run.

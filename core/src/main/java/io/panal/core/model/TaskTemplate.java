@@ -44,6 +44,9 @@ public final class TaskTemplate {
     /// For a name that managers fill in for every task or slot.
     private static final int WORK_OF_NAME = 64 << 10;
 
+    /// The size of a deployer's spec, so that its templates take no more of a node's memory than plain text could.
+    private static final int WORK_OF_DEPLOYER = 64 << 10;
+
     /// RFC 1035, 2.3.4.
     private static final int HOSTNAME_CHARACTERS_MAX = 253;
 
@@ -96,6 +99,13 @@ public final class TaskTemplate {
     public static TaskTemplate ofAny(Map<String, String> labels) {
         var template = new TaskTemplate(labels, WORK_OF_TASK);
         OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE));
+        return template;
+    }
+
+    /// The same values, with the smaller budget of a deployer's task.
+    public TaskTemplate confined() {
+        var template = new TaskTemplate(labels, WORK_OF_DEPLOYER);
+        template.values.putAll(values);
         return template;
     }
 

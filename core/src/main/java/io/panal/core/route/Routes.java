@@ -64,7 +64,7 @@ public final class Routes {
                         .map(Service::spec)
                         .toList(),
                 (writer, other) -> view.serviceNamed(writer.name()).stream()
-                        .allMatch(service -> ServiceBindings.reaches(service, other)));
+                        .allMatch(service -> ServiceBindings.reaches(service, other, view)));
     }
 
     /// The lines of the secret in [Label#HTTPS_USERS], without comments.

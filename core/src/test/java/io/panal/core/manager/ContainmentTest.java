@@ -100,6 +100,15 @@ class ContainmentTest {
                 .isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource({"200,false", "210,true"})
+    void plainFilesOfAStackCountForEachTask(int replicas, boolean isTooMuch) {
+        config("small", "x", "");
+
+        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, inserting("small")), "shop", cluster.view).isPresent())
+                .isEqualTo(isTooMuch);
+    }
+
     @Test
     void aHostNameAndAllVariablesTogetherHaveABudget() {
         String wide = "{{printf `%60000s` `x`}}";

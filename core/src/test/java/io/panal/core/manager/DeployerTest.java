@@ -489,6 +489,38 @@ class DeployerTest {
         assertThat(authPorts("metrics")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"older,true", "bank_login,true", "later,false", "shop_eu_login,false"})
+    void aServiceWithoutBindingsKeepsTheAuthServiceThatItsReleaseHasJudged(String name, boolean isReached) {
+        done(creation("older", spec("", "")));
+        cluster.advance(Duration.ofSeconds(1));
+        done(signed(creation("shop_web", routed("auth", name + ":80/")), true));
+        done(creation("bank_login", spec("", "")));
+        done(creation("later", spec("", "")));
+        done(creation("shop_eu_login", spec("", "").replace("'shop'", "'shop_eu'")));
+        var stored = (ObjectNode) Codec.JSON.tree(service("shop_web"));
+        assertThat(stored.withObject("/Deployment/Author").remove("Bindings")).isNotNull();
+
+        cluster.view = cluster.view.after(new Batch(
+                cluster.now, List.of(new Change.Put(Codec.JSON.read(Codec.JSON.write(stored), Service.class)))));
+
+        assertThat(authPorts(name).contains(80)).isEqualTo(isReached);
+    }
+
+    @Test
+    void variablesBecomeNoLargerThanASpecEvenIfOnlyTheNodeCanTell() {
+        String wide = "{{printf `%70000s` `x`}}";
+        denied(creation("shop_web", spec("container", "'Env':['A=%s']".formatted(wide))), "Env");
+        byAna(creation("shop_web", spec("", "")));
+        done(creation("bank_web", spec("container", "'Env':['A=%s']".formatted(wide))));
+
+        FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
+        assertThat(node.told.orElseThrow().tasks())
+                .filteredOn(order -> order.template(node.id, node.description).expand(wide).isEmpty())
+                .extracting(order -> order.service().name())
+                .containsExactly("shop_web");
+    }
+
     @Test
     void aDeployerOfBothStacksMayJoinThem() {
         grant(List.of("shop", "bank"), 0, 0);

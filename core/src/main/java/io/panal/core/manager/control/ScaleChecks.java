@@ -41,7 +41,7 @@ final class ScaleChecks {
         }
         return view.services().all().stream()
                 .filter(other -> other.spec().extensions().dependsOn().containsKey(spec.name()))
-                .filter(other -> ServiceBindings.reaches(other, spec))
+                .filter(other -> ServiceBindings.reaches(other, spec, view))
                 .findFirst()
                 .map(other -> cannotWake(other.spec().name(), spec.name()));
     }
