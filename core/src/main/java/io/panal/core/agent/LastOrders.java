@@ -41,12 +41,25 @@ public final class LastOrders {
     ///
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
     public Assignments heard(Downward.Changes news) {
-        OrderChanges changes = news.changes().withFiles(number -> news.files().get(Integer.parseInt(number)));
+        List<String> files = shared(news.files());
+        OrderChanges changes = news.changes().withFiles(number -> files.get(Integer.parseInt(number)));
         Assignments previous = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));
         Assignments next = changes.on(previous);
         last = Optional.of(next);
         return next;
+    }
+
+    /// Prefers the copies that earlier tasks have, or tasks that arrive one by one would each keep their own.
+    private List<String> shared(List<String> files) {
+        if (files.isEmpty()) {
+            return files;
+        }
+        Map<String, String> known = new LinkedHashMap<>();
+        for (Assignment task : last.map(Assignments::tasks).orElse(List.of())) {
+            task.files().values().forEach(content -> known.put(content, content));
+        }
+        return files.stream().map(content -> known.getOrDefault(content, content)).toList();
     }
 }

@@ -228,4 +228,12 @@ class ContainmentTest {
 
         assertThat(cluster.service(web).spec().replicas()).isEqualTo(tasks);
     }
+
+    @Test
+    void aWorkersAddressKeepsNobodyFromJoining() {
+        cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
+
+        assertThat(cluster.ask(new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))
+                .isInstanceOf(Response.Done.class);
+    }
 }

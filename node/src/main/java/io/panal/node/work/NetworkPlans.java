@@ -16,6 +16,7 @@ import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskNetwork;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -84,7 +85,8 @@ final class NetworkPlans {
                         port.address()));
             }
         }
-        overlay.named().forEach(container -> services.add(container(container, ipv6)));
+        // Another node has written these names, and may have written none.
+        overlay.named().stream().filter(container -> !container.names().isEmpty()).forEach(container -> services.add(container(container, ipv6)));
         return new OverlayNetwork(
                 overlay.id().value(),
                 overlay.name(),
@@ -98,10 +100,16 @@ final class NetworkPlans {
                 overlay.nodeCidr().isEmpty() ? Optional.empty() : Optional.of(overlay.nodeCidr()),
                 overlay.sealing().map(NetworkPlans::keys),
                 overlay.peers().stream()
+                        .filter(peer -> isIpv6(peer.host()) == isIpv6(nodeAddress))
                         .flatMap(peer -> withIpv6(peer.ip(), ipv6).map(ip -> new OverlayNetwork.Peer(ip, peer.host())))
                         .toList(),
                 services,
                 published);
+    }
+
+    /// A peer names its own address, and one of the other family would make the whole network fail on this node.
+    private static boolean isIpv6(String address) {
+        return address.contains(":") && InetAddress.ofLiteral(address) instanceof Inet6Address;
     }
 
     private static OverlayKeys keys(Network.Sealing sealing) {

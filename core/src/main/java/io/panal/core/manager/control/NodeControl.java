@@ -30,9 +30,9 @@ final class NodeControl {
     }
 
     /// A VXLAN device sends packets only to addresses of its own family, so the node would receive no packets from
-    /// other nodes' containers.
+    /// other nodes' containers. Only managers count, because a worker can claim any address.
     private static Optional<Response> otherFamily(String address, View view) {
-        return view.nodes().all().stream()
+        return view.managers().stream()
                 .filter(node -> !node.isDown())
                 .map(node -> node.status().addr())
                 .filter(other -> !other.isEmpty() && !address.isEmpty())
