@@ -33,7 +33,8 @@ public final class ServiceBindings {
         boolean isFullName = other.name().startsWith(Stacks.of(other.labels()) + "_")
                 && !other.name().startsWith(Stacks.of(asker, view) + "_");
         boolean isOlder = view.serviceNamed(other.name()).stream()
-                .anyMatch(stored -> stored.meta().createdAt().isBefore(asker.meta().createdAt()));
+                .anyMatch(stored ->
+                        stored.meta().createdAt().isBefore(asker.meta().createdAt()));
         return (isFullName || isOlder) && names(asker.spec()).anyMatch(other.name()::equals);
     }
 

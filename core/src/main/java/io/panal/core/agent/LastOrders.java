@@ -60,6 +60,8 @@ public final class LastOrders {
         for (Assignment task : last.map(Assignments::tasks).orElse(List.of())) {
             task.files().values().forEach(content -> known.put(content, content));
         }
-        return files.stream().map(content -> known.getOrDefault(content, content)).toList();
+        return files.stream()
+                .map(content -> known.getOrDefault(content, content))
+                .toList();
     }
 }

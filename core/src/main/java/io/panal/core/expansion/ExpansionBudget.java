@@ -75,10 +75,22 @@ public final class ExpansionBudget {
     private static double growth(ServiceSpec spec, Collection<Service> services, ToLongFunction<ServiceSpec> measure) {
         long bytes = measure.applyAsLong(spec);
         Predicate<ServiceSpec> isReplaced = stored -> stored.name().equals(spec.name());
-        if (bytes == 0 || bytes <= services.stream().map(Service::spec).filter(isReplaced).mapToLong(measure).sum()) {
+        if (bytes == 0
+                || bytes
+                        <= services.stream()
+                                .map(Service::spec)
+                                .filter(isReplaced)
+                                .mapToLong(measure)
+                                .sum()) {
             return 0;
         }
-        return (double) bytes + services.stream().map(Service::spec).filter(isReplaced.negate()).mapToLong(measure).asDoubleStream().sum();
+        return (double) bytes
+                + services.stream()
+                        .map(Service::spec)
+                        .filter(isReplaced.negate())
+                        .mapToLong(measure)
+                        .asDoubleStream()
+                        .sum();
     }
 
     /// An update may pause for ever, so tasks with larger files count until they are replaced.
@@ -91,7 +103,8 @@ public final class ExpansionBudget {
                 + view.serviceNamed(spec.name()).stream()
                         .flatMap(stored -> view.tasksOf(stored.id()).stream())
                         .filter(Task::isLive)
-                        .mapToLong(task -> Math.max(0, size.applyAsLong(view.revisionOf(task).spec()) - each))
+                        .mapToLong(task -> Math.max(
+                                0, size.applyAsLong(view.revisionOf(task).spec()) - each))
                         .sum();
     }
 

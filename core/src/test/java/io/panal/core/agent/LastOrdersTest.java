@@ -264,10 +264,20 @@ class LastOrdersTest {
         List<Assignment> kept = List.of();
         for (int number = 1; number <= 2; number++) {
             tasks.add(task("task" + number, Map.of("config", "A".repeat(1000))));
-            var orders = new Assignments(number, List.copyOf(tasks), List.of(), any.network(), List.of(), Duration.ofSeconds(5), Node.Role.WORKER, Assignments.Trust.UNSAID, Optional.empty());
+            var orders = new Assignments(
+                    number,
+                    List.copyOf(tasks),
+                    List.of(),
+                    any.network(),
+                    List.of(),
+                    Duration.ofSeconds(5),
+                    Node.Role.WORKER,
+                    Assignments.Trust.UNSAID,
+                    Optional.empty());
             kept = heard(manager.told("session", orders)).tasks();
         }
 
-        assertThat(kept.get(1).files().get("config")).isSameAs(kept.get(0).files().get("config"));
+        assertThat(kept.get(1).files().get("config"))
+                .isSameAs(kept.get(0).files().get("config"));
     }
 }

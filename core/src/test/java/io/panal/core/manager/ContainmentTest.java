@@ -105,7 +105,8 @@ class ContainmentTest {
     void plainFilesOfAStackCountForEachTask(int replicas, boolean isTooMuch) {
         config("small", "x", "");
 
-        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, inserting("small")), "shop", cluster.view).isPresent())
+        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, inserting("small")), "shop", cluster.view)
+                        .isPresent())
                 .isEqualTo(isTooMuch);
     }
 
@@ -233,7 +234,8 @@ class ContainmentTest {
     void aWorkersAddressKeepsNobodyFromJoining() {
         cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
 
-        assertThat(cluster.ask(new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))
+        assertThat(cluster.ask(
+                        new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))
                 .isInstanceOf(Response.Done.class);
     }
 }

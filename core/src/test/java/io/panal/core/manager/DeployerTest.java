@@ -516,7 +516,8 @@ class DeployerTest {
 
         FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
         assertThat(node.told.orElseThrow().tasks())
-                .filteredOn(order -> order.template(node.id, node.description).expand(wide).isEmpty())
+                .filteredOn(order ->
+                        order.template(node.id, node.description).expand(wide).isEmpty())
                 .extracting(order -> order.service().name())
                 .containsExactly("shop_web");
     }

@@ -86,7 +86,9 @@ final class NetworkPlans {
             }
         }
         // Another node has written these names, and may have written none.
-        overlay.named().stream().filter(container -> !container.names().isEmpty()).forEach(container -> services.add(container(container, ipv6)));
+        overlay.named().stream()
+                .filter(container -> !container.names().isEmpty())
+                .forEach(container -> services.add(container(container, ipv6)));
         return new OverlayNetwork(
                 overlay.id().value(),
                 overlay.name(),

@@ -140,7 +140,19 @@ class NetworkPlansTest {
     @ParameterizedTest
     @CsvSource({"192.0.2.1,192.0.2.2,1", "192.0.2.1,fd00::2,0", "fd00::1,fd00::2,1", "fd00::1,::ffff:192.0.2.2,0"})
     void aPeerOfTheOtherFamilyIsLeftOut(String nodeAddress, String peer, int peers) {
-        var overlay = new NetworkOrders.Overlay(new Id<>("app"), "app", 4097, List.of(), 0, false, false, Optional.empty(), "", List.of(new NetworkOrders.Peer("10.0.1.7", peer)), List.of(), List.of());
+        var overlay = new NetworkOrders.Overlay(
+                new Id<>("app"),
+                "app",
+                4097,
+                List.of(),
+                0,
+                false,
+                false,
+                Optional.empty(),
+                "",
+                List.of(new NetworkOrders.Peer("10.0.1.7", peer)),
+                List.of(),
+                List.of());
         var orders = new NetworkOrders(nodeAddress, 4789, List.of(overlay), List.of(), List.of(), List.of());
 
         assertThat(NetworkPlans.state(orders).overlays().getFirst().peers()).hasSize(peers);
@@ -148,8 +160,21 @@ class NetworkPlansTest {
 
     @Test
     void anotherNodesContainerWithoutANameIsLeftOut() {
-        var named = List.of(new NetworkOrders.Named("10.0.1.7", List.of()), new NetworkOrders.Named("10.0.1.8", List.of("a")));
-        var overlay = new NetworkOrders.Overlay(new Id<>("app"), "app", 4097, List.of(), 0, false, false, Optional.empty(), "", List.of(), List.of(), named);
+        var named = List.of(
+                new NetworkOrders.Named("10.0.1.7", List.of()), new NetworkOrders.Named("10.0.1.8", List.of("a")));
+        var overlay = new NetworkOrders.Overlay(
+                new Id<>("app"),
+                "app",
+                4097,
+                List.of(),
+                0,
+                false,
+                false,
+                Optional.empty(),
+                "",
+                List.of(),
+                List.of(),
+                named);
         var orders = new NetworkOrders("192.0.2.1", 4789, List.of(overlay), List.of(), List.of(), List.of());
 
         assertThat(NetworkPlans.state(orders).overlays().getFirst().services()).hasSize(1);
