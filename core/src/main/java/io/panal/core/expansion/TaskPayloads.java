@@ -80,12 +80,14 @@ public final class TaskPayloads {
 
     private static Stream<Payload> all(ContainerSpec spec, View view) {
         Stream<Payload> secrets = spec.secrets().stream()
+                .filter(reference -> !reference.secretId().isEmpty())
                 .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream())
                 .map(secret -> new Payload(
                         secret.id().value(),
                         secret.spec().data(),
                         FileTemplate.isTemplate(secret.spec().templating())));
         Stream<Payload> configs = spec.configs().stream()
+                .filter(reference -> !reference.configId().isEmpty())
                 .flatMap(reference -> view.configs().find(new Id<>(reference.configId())).stream())
                 .map(config -> new Payload(
                         config.id().value(),
