@@ -100,6 +100,16 @@ class ContainmentTest {
                 .isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource({"200,false", "210,true"})
+    void plainFilesOfAStackCountForEachTask(int replicas, boolean isTooMuch) {
+        config("small", "x", "");
+
+        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, inserting("small")), "shop", cluster.view)
+                        .isPresent())
+                .isEqualTo(isTooMuch);
+    }
+
     @Test
     void aHostNameAndAllVariablesTogetherHaveABudget() {
         String wide = "{{printf `%60000s` `x`}}";
@@ -218,5 +228,14 @@ class ContainmentTest {
         }
 
         assertThat(cluster.service(web).spec().replicas()).isEqualTo(tasks);
+    }
+
+    @Test
+    void aWorkersAddressKeepsNobodyFromJoining() {
+        cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
+
+        assertThat(cluster.ask(
+                        new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))
+                .isInstanceOf(Response.Done.class);
     }
 }
