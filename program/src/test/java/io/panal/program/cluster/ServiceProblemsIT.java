@@ -1,0 +1,106 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/// Broken services of which `doctor` once said nothing. They all break at once, because most of them take minutes.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ServiceProblemsIT {
+    private static final List<Row> ROWS = List.of(
+            new Row("unready", "--health-cmd='test -e /state/unready' --health-interval=1s --health-start-period=1h",
+                    "exec sleep 9999", "health check.*no task is ready .critical", "0 of 1 tasks"),
+            new Row("hung", "--mode=replicated-job --label='io.panal.schedule={\"cron\":\"* * * * *\"}'",
+                    "test -e /state/hung || exec sleep 9999", "its last run has not ended", "hung"),
+            new Row("ends", "", "echo last words; sleep 70; test ! -e /state/ends || exec sleep 9999",
+                    "again and again: status 0 after", "last words"),
+            new Row("crashes", "", "echo last words; sleep 70; test -e /state/crashes && exec sleep 9999",
+                    "again and again: task: non-zero exit", "last words"));
+
+    private final Place place = Place.make();
+    private ImageRegistry registry;
+
+    /// @param script works once the file `/state/SERVICE` exists
+    /// @param cause a pattern for the problem's line
+    /// @param shown what the first command of its cure prints
+    private record Row(String service, String options, String script, String cause, String shown) {
+        @Override
+        public String toString() {
+            return service;
+        }
+    }
+
+    @BeforeAll
+    void breakAll() throws IOException {
+        place.create("one", "two");
+        registry = ImageRegistry.in(place, "busybox");
+        run("mkdir /var/state; docker swarm init");
+        place.inside("two", run("docker swarm join-token worker | grep docker")).must();
+        for (Row row : ROWS) {
+            create(row.service(), "one --mount=type=bind,src=/var/state,dst=/state " + row.options(), row.script());
+        }
+    }
+
+    @AfterAll
+    void clear() {
+        try (place) {
+            Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @FieldSource("ROWS")
+    void isNamedAndGoesWithItsCure(Row row) {
+        String start = "WRONG  services: service " + row.service();
+        String said = Eventually.holds(row.cause(), this::doctor, text -> text.lines().anyMatch(line -> line.matches(start + ".*" + row.cause() + ".*")));
+        String command = said.substring(said.indexOf(start)).split("`", 3)[1];
+
+        assertThat(run(command.contains("update") ? "touch /var/state/%s; %s -d".formatted(row, command) : command)).contains(row.shown());
+        run("touch /var/state/" + row);
+        if (command.contains("logs")) {
+            // The mended program is deployed.
+            run("docker service update -d --force " + row);
+        }
+
+        Eventually.asserted(() -> assertThat(doctor()).contains("ok     leader").doesNotContain(start));
+    }
+
+    @Test
+    void aDeadNodeHasItsEffectsUnderItWithTheSeverityThatClientsFeel() {
+        for (String name : List.of("db", "unused")) {
+            create(name, "two --mount=src=%s,dst=/data".formatted(name), "touch /data/row; exec sleep 9999");
+            Eventually.asserted(() -> assertThat(run("docker service ps --format {{.CurrentState}} " + name)).contains("Running"));
+        }
+        run("docker service rm unused");
+
+        place.machine("kill", "two").must();
+
+        Eventually.asserted(() -> assertThat(doctor())
+                .containsSubsequence("\nWRONG  nodes: node two is down", "   WRONG  services: service db", "no task is ready (critical", "   note   volumes: volume unused", "#nodes"));
+        place.machine("start", "two").must();
+        Eventually.asserted(() -> assertThat(doctor()).contains("ok     nodes", "ok     volumes").doesNotContain("service db"));
+    }
+
+    /// @param options begin with the name of its node
+    private void create(String name, String options, String script) {
+        run("docker service create -d --stop-signal=KILL --name=%s --constraint=node.hostname==%s %s sh -c '%s'"
+                .formatted(name, options, registry.image("busybox"), script));
+    }
+
+    private String doctor() {
+        return Place.here(place.byNetwork("one"), List.of("doctor")).said();
+    }
+
+    private String run(String script) {
+        return place.inside("one", script).must();
+    }
+}
