@@ -15,6 +15,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.PKIXReason;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 
@@ -42,11 +45,23 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
             throw new UnreachableException("permission denied while trying to connect to the Docker daemon socket at "
                     + endpoint.name() + ": run as root or as a member of the socket's group");
         } catch (SSLException insecure) {
-            throw new UnreachableException("error during connect: " + endpoint.name() + ": " + insecure.getMessage());
+            throw new UnreachableException("error during connect: " + endpoint.name() + ": " + reason(insecure));
         } catch (SocketException | UnknownHostException | SocketTimeoutException _) {
             throw new UnreachableException(
                     "Cannot connect to the Docker daemon at " + endpoint.name() + ". Is the docker daemon running?");
         }
+    }
+
+    private static String reason(SSLException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathBuilderException
+                    || (cause instanceof CertPathValidatorException invalid
+                            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR)) {
+                return "the server's certificate is signed by an unknown authority."
+                        + " If an administrator has replaced the authority, ask for the new ca.pem";
+            }
+        }
+        return String.valueOf(failure.getMessage());
     }
 
     private static Wire unix(DaemonAddress.Place.Unix unix) throws IOException {

@@ -97,7 +97,7 @@ public record Deployer(User user, View view) {
         }
         Revision revision = view.revisionOf(task);
         var asService = new ServiceSpec(
-                "",
+                service.get().spec().name(),
                 Map.of(),
                 revision.spec(),
                 ServiceSpec.Mode.REPLICATED_ONCE,

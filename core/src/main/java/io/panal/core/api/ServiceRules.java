@@ -28,7 +28,7 @@ public final class ServiceRules {
                     + "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*)*"
                     + "(?::\\w[\\w.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?");
     private static final long LEAST_CPU = 1_000_000;
-    private static final long LEAST_MEMORY = 4L << 20;
+    static final long LEAST_MEMORY = 4L << 20;
     private static final int MOST_SWAPPINESS = 100;
 
     private static final String PLACEHOLDERS = "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";

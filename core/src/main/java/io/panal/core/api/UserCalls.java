@@ -84,6 +84,12 @@ public final class UserCalls {
         if (rights.nanoCpus() < 0 || rights.memoryBytes() < 0) {
             throw new ApiRefusal(400, "a quota cannot be negative: write 0 for none");
         }
+        if (rights.memoryBytes() > 0 && rights.memoryBytes() < ServiceRules.LEAST_MEMORY) {
+            throw new ApiRefusal(
+                    400,
+                    "no task fits into a quota of %d bytes: write at least 4M, with a unit"
+                            .formatted(rights.memoryBytes()));
+        }
         return new User(id, meta, name, rights, key, false);
     }
 

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.access.Deployer;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.api.ApiRequest;
@@ -513,6 +514,16 @@ class DeployerTest {
         done(creation("metrics", spec("", "")));
         assertThat(cluster.settle().running(new Id<>("metrics"))).hasSize(1);
         assertThat(cluster.running(new Id<>("shop_web"))).isEmpty();
+    }
+
+    @Test
+    void aTaskWithItsServicesAliasInAGrantedNetworkCanBeEntered() {
+        byAna(creation("shop_web", spec("task", "'Networks':[{'Target':'shared','Aliases':['web']}]")));
+        cluster.settle();
+        var deployer = new Deployer(cluster.view.users().find(ANA).orElseThrow(), cluster.view);
+        assertThat(cluster.view.tasksOf(new Id<>("shop_web")))
+                .map(deployer::refusalToUse)
+                .containsExactly(Optional.empty());
     }
 
     /// Each task has so many CPUs and GiB.

@@ -360,6 +360,7 @@ class UsersIT {
     @Test
     void aQuotaIsShownHoldsAndCanBeLifted() {
         add("small", "--deploy tiny --max-cpus 0.5 --max-memory 1G");
+        assertThat(panal("root", "user update small --max-memory 8").err()).contains("8 bytes", "with a unit");
         assertThat(panal("root", "user ls").must()).contains("max-cpus=0.5 max-memory=1GiB");
         String create =
                 "service create -d --no-resolve-image --name tiny_a --label com.docker.stack.namespace=tiny --limit-cpu 1 --limit-memory 2G web";
@@ -524,6 +525,7 @@ class UsersIT {
                     .isNotEqualTo(previous);
             Eventually.asserted(
                     () -> assertThat(shell("docker -c far service ls").err()).contains("unknown authority"));
+            assertThat(panal("far", "service ls").err()).contains("ask for the new ca.pem");
             shell(
                             "cp ca.pem \"$(docker context inspect -f '{{.Storage.TLSPath}}' far)/docker/\"; docker -c far service ls")
                     .must();
