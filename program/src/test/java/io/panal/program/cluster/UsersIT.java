@@ -558,7 +558,7 @@ class UsersIT {
         String line = panal("root", "audit --json -n 1").must().replaceFirst("\"20[0-9]{2}-", "\"2999-");
         place.inside(
                         "three",
-                        "mkdir -p /var/lib/panal/audit; echo '%s' >/var/lib/panal/audit/audit.log.1".formatted(line))
+                        "mkdir -p /var/lib/panal/audit; echo '%s' >>/var/lib/panal/audit/audit.log".formatted(line))
                 .must();
         try {
             assertThat(panal("root", "audit -n 1").must()).contains("2999-");
@@ -568,7 +568,8 @@ class UsersIT {
                     .contains("node.update")
                     .doesNotContain("2999-"));
         } finally {
-            place.inside("three", "rm /var/lib/panal/audit/audit.log.1").must();
+            place.inside("three", "sed -i /2999-/d /var/lib/panal/audit/audit.log")
+                    .must();
             panal("root", "node promote three").must();
             managers.awaitWhole("three");
         }
