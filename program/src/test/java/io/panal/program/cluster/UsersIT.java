@@ -360,6 +360,7 @@ class UsersIT {
     @Test
     void aQuotaIsShownHoldsAndCanBeLifted() {
         add("small", "--deploy tiny --max-cpus 0.5 --max-memory 1G");
+        assertThat(panal("root", "user update small --max-memory 8").err()).contains("8 bytes", "with a unit");
         assertThat(panal("root", "user ls").must()).contains("max-cpus=0.5 max-memory=1GiB");
         String create =
                 "service create -d --no-resolve-image --name tiny_a --label com.docker.stack.namespace=tiny --limit-cpu 1 --limit-memory 2G web";
@@ -524,6 +525,7 @@ class UsersIT {
                     .isNotEqualTo(previous);
             Eventually.asserted(
                     () -> assertThat(shell("docker -c far service ls").err()).contains("unknown authority"));
+            assertThat(panal("far", "service ls").err()).contains("ask for the new ca.pem");
             shell(
                             "cp ca.pem \"$(docker context inspect -f '{{.Storage.TLSPath}}' far)/docker/\"; docker -c far service ls")
                     .must();
@@ -556,7 +558,7 @@ class UsersIT {
         String line = panal("root", "audit --json -n 1").must().replaceFirst("\"20[0-9]{2}-", "\"2999-");
         place.inside(
                         "three",
-                        "mkdir -p /var/lib/panal/audit; echo '%s' >/var/lib/panal/audit/audit.log.1".formatted(line))
+                        "mkdir -p /var/lib/panal/audit; echo '%s' >>/var/lib/panal/audit/audit.log".formatted(line))
                 .must();
         try {
             assertThat(panal("root", "audit -n 1").must()).contains("2999-");
@@ -566,7 +568,8 @@ class UsersIT {
                     .contains("node.update")
                     .doesNotContain("2999-"));
         } finally {
-            place.inside("three", "rm /var/lib/panal/audit/audit.log.1").must();
+            place.inside("three", "sed -i /2999-/d /var/lib/panal/audit/audit.log")
+                    .must();
             panal("root", "node promote three").must();
             managers.awaitWhole("three");
         }
