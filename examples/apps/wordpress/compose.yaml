@@ -23,6 +23,7 @@ services:
       - ./migrate.php:/migrate.php:ro
     deploy:
       restart_policy: {condition: on-failure}
+      update_config: {failure_action: rollback}
       labels:
         io.panal.https: ${SITE:-blog.test}:80
 

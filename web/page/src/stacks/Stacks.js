@@ -19,6 +19,7 @@ import { ask } from '../server.js';
 import { Usage, useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { Deployment } from './Deployment.js';
+import { Releases } from './Releases.js';
 import { NewStack, StackFile } from './StackFile.js';
 
 /**
@@ -87,6 +88,7 @@ function Summary({ cluster, stack: { name, services } }) {
         ${troubled.length > 0 && html`<div class="troubles">${troubled.slice(0, TROUBLES).map((service) => serviceCard(cluster, service))}</div>`}
         ${services.length > 0
             ? html`<${Section} title=${say('picture.services')}><${ServiceTable} cluster=${cluster} services=${services} /><//>
+                  <${Releases} scope=${cluster.scope} name=${name} />
                   <${Usage} cluster=${cluster} of=${{ kind: 'stack', id: name }} />`
             : !isDeployed && html`<${Missing} text=${say('stacks.noServices', { name })} />`}`;
 }

@@ -103,6 +103,9 @@ test('a stack that does not run is not called deployed, and is removed with its 
     await shows('The deployment failed');
     await page.locator('.deployment .failure', { hasText: /stacks_web.*non-zero exit \(3\)/ }).waitFor();
     await follow('Summary');
+    const releases = page.getByRole('group', { name: 'Releases' }).locator('tbody tr');
+    await releases.first().filter({ hasText: /failed.*non-zero exit \(3\).*stacks_extra removed/s }).waitFor();
+    await releases.last().filter({ hasText: /succeeded.*stacks_web busybox/s }).waitFor();
     await click('Remove');
     await confirm('Remove');
     await page.waitForURL('**/cluster/stacks');

@@ -18,8 +18,11 @@ final class Acknowledged {
     private long newest;
 
     /// A removal may be done even if nobody was told.
-    void asked(Command command) {
-        if (command instanceof Command.RemoveService(Id<Service> id)) {
+    void asked(Command command, View view) {
+        if (command instanceof Command.RollBackStack back) {
+            view.servicesOfStack(back.stack()).forEach(service -> asked.add(service.id()));
+        }
+        if (command instanceof Command.RemoveService(Id<Service> id, var _)) {
             asked.add(id);
         }
     }
@@ -38,7 +41,7 @@ final class Acknowledged {
             created.add(create.id());
         } else if (command instanceof Command.UpdateService update) {
             updatedFrom.merge(update.id(), update.version(), Math::max);
-        } else if (command instanceof Command.RemoveService(Id<Service> id)) {
+        } else if (command instanceof Command.RemoveService(Id<Service> id, var _)) {
             removed.add(id);
         }
         check(view);

@@ -387,7 +387,7 @@ public final class SimulatedSwarm {
     ///
     /// @param answered gets the answer, or is never called
     void submit(SimulatedManagerRole by, Command command, Consumer<Response> answered) {
-        acknowledged.asked(command);
+        acknowledged.asked(command, log.view());
         Consumer<Response> heard = response -> {
             acknowledged.add(command, response, log.view());
             world.stir();

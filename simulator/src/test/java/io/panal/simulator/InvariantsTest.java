@@ -330,7 +330,7 @@ class InvariantsTest {
     @Test
     void anAcknowledgedRemovalThatIsUndoneIsTold() {
         Command.RemoveService removal = new Command.RemoveService(service("web").id());
-        acknowledged.asked(removal);
+        acknowledged.asked(removal, View.EMPTY);
         assertThatThrownBy(() -> acknowledged.add(removal, done(view), view))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("exists again after its removal");

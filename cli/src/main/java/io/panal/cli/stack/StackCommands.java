@@ -14,7 +14,7 @@ public final class StackCommands {
         return new Subcommand.Group(
                 "panal stack",
                 "Manage Swarm stacks",
-                List.of("config", "deploy", "diff", "logs", "ls", "ps", "rm", "services"),
+                List.of("config", "deploy", "diff", "history", "logs", "ls", "ps", "rm", "rollback", "services"),
                 StackCommands::find);
     }
 
@@ -24,10 +24,12 @@ public final class StackCommands {
                     case "config" -> StackConfig.command();
                     case "deploy", "up" -> StackDeploy.command();
                     case "diff" -> StackDiff.command();
+                    case "history" -> StackReleases.command();
                     case "logs" -> StackLogs.command();
                     case "ls", "list" -> StackList.command();
                     case "ps" -> StackPs.command();
                     case "rm", "remove", "down" -> StackRemove.command();
+                    case "rollback" -> StackRollback.command();
                     case "services" -> StackServices.command();
                     default -> null;
                 });

@@ -83,7 +83,7 @@ final class StackDeploy implements Subcommand.Action {
         return new StackDeployment(session, TargetStack.of(plan), pinning, arguments.isOn("prune")).preview();
     }
 
-    private static Duration timeout(Arguments arguments) {
+    static Duration timeout(Arguments arguments) {
         return Durations.parse(arguments.text("timeout", TIMEOUT)).orElseThrow();
     }
 

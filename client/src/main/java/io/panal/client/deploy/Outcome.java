@@ -24,11 +24,9 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
     record Extras(String header, String deployment, TargetStack target, String service) {
         RequestPath on(RequestPath path) {
             // The comma keeps an empty list in the request.
-            return (target.uses(service).isEmpty()
-                    ? path
-                    : path.with("deployment", deployment)
-                            .with("companions", String.join(",", target.sharers(service, true)) + ",")
-                            .with("neighbours", String.join(",", target.sharers(service, false))));
+            return path.with("deployment", deployment)
+                    .with("companions", String.join(",", target.sharers(service, true)) + ",")
+                    .with("neighbours", String.join(",", target.sharers(service, false)));
         }
     }
 
@@ -83,9 +81,11 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
                 return engine.post(extras.on(query), named(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
-                engine.delete(Operation.SERVICE_REMOVE, service.text("ID"));
+                engine.delete(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))
+                        .with("deployment", extras.deployment()));
             case DeploymentStep.RemovePart(ObjectKind kind, JsonObject object) ->
-                engine.delete(Verb.REMOVE.of(kind.word()), kind.idOf(object));
+                engine.delete(RequestPath.of(Verb.REMOVE.of(kind.word()), kind.idOf(object))
+                        .with("deployment", extras.deployment()));
         }
         return JsonObject.empty();
     }

@@ -164,7 +164,7 @@ public final class Rollout {
         }
     }
 
-    private static boolean isRolledBack(JsonObject service) {
+    static boolean isRolledBack(JsonObject service) {
         return service.text("UpdateStatus.State").startsWith("rollback");
     }
 

@@ -53,8 +53,8 @@ final class RouteExchange {
     /// returns to the former tasks under the new names.
     ///
     /// @return the same steps for the changed services
-    static List<DeploymentStep.Update> exchange(List<DeploymentStep.Update> holders, EngineClient engine)
-            throws IOException {
+    static List<DeploymentStep.Update> exchange(
+            List<DeploymentStep.Update> holders, EngineClient engine, String deployment) throws IOException {
         List<DeploymentStep.Update> released = new ArrayList<>();
         for (DeploymentStep.Update update : holders) {
             // With some route, it keeps its tasks, its guards and its scaling.
@@ -63,7 +63,7 @@ final class RouteExchange {
             labels.put(
                     Label.HTTPS.key(),
                     "%s.exchange.test:%d".formatted(update.service().text("ID"), port));
-            released.add(relabel(update, labels, engine));
+            released.add(relabel(update, labels, engine, deployment));
         }
         List<DeploymentStep.Update> renamed = new ArrayList<>();
         for (DeploymentStep.Update update : released) {
@@ -74,7 +74,7 @@ final class RouteExchange {
                     labels.put(label, value);
                 }
             });
-            renamed.add(relabel(update, labels, engine));
+            renamed.add(relabel(update, labels, engine, deployment));
         }
         return renamed;
     }
@@ -85,9 +85,10 @@ final class RouteExchange {
     }
 
     private static DeploymentStep.Update relabel(
-            DeploymentStep.Update update, Map<String, String> labels, EngineClient engine) throws IOException {
+            DeploymentStep.Update update, Map<String, String> labels, EngineClient engine, String deployment)
+            throws IOException {
         String id = update.service().text("ID");
-        RequestPath path = RequestPath.of(Operation.SERVICE_UPDATE, id);
+        RequestPath path = RequestPath.of(Operation.SERVICE_UPDATE, id).with("deployment", deployment);
         path.with("version", Long.toString(update.service().number("Version.Index")));
         engine.post(
                 path, update.service().tree("Spec").copy().put("Labels", labels).map());

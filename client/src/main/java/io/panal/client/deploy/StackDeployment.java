@@ -85,6 +85,7 @@ public final class StackDeployment {
         StackChanges now = first;
         for (int pass = 0; pass < MOST_PASSES; pass++) {
             if (now.changes().isEmpty() || apply(now.changes())) {
+                refuse(all(confirmations(first)));
                 return changed;
             }
             pause();
@@ -92,6 +93,17 @@ public final class StackDeployment {
             refuseToOverwrite(first.present(), now);
         }
         throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), trouble));
+    }
+
+    /// A service that was rolled back is a problem until it is written, also if the file has returned to what
+    /// runs.
+    private static List<DeploymentStep> confirmations(StackChanges found) {
+        return found.present().services().values().stream()
+                .filter(service -> Rollout.isRolledBack(service) && !service.has("PreviousSpec"))
+                .filter(service -> found.changes().unchanged().contains(service.text("Spec.Name")))
+                .<DeploymentStep>map(service -> new DeploymentStep.Update(
+                        service, service.tree("Spec"), JsonObject.empty(), JsonObject.empty()))
+                .toList();
     }
 
     /// @throws CommandFailure if the swarm would refuse something
@@ -192,7 +204,8 @@ public final class StackDeployment {
             return false;
         }
         holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
-        ParallelRequests.Work<List<DeploymentStep.Update>> exchange = engine -> RouteExchange.exchange(holders, engine);
+        ParallelRequests.Work<List<DeploymentStep.Update>> exchange =
+                engine -> RouteExchange.exchange(holders, engine, id);
         requests.all(List.of(exchange)).getFirst().forEach(services::replace);
         return true;
     }

@@ -57,7 +57,7 @@ public record Deployer(User user, View view) {
                 .formatted(user.name(), Printable.line(what, 300), Printable.line(option, 300));
     }
 
-    private Optional<String> refusalOfStack(String stack) {
+    public Optional<String> refusalOfStack(String stack) {
         if (user.rights().deploys(stack)) {
             return Optional.empty();
         }

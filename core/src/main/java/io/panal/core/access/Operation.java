@@ -66,6 +66,8 @@ public enum Operation {
     SERVICE_NODES("GET /panal/services/{id}/nodes", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
     SERVICE_LOGS("GET /services/{id}/logs", Right.VIEW, Subject.SERVICE, Place.HOST),
     SERVICE_SCALING("GET /panal/services/{id}/scaling", Right.VIEW, Subject.SERVICE, Place.HOST),
+    STACK_RELEASES("GET /panal/stacks/{name}/releases", Right.VIEW, Subject.NONE, Place.CLUSTER),
+    STACK_ROLLBACK("POST /panal/stacks/{name}/rollback", Right.DEPLOY, Subject.NONE, Place.CLUSTER),
     TASK_LIST("GET /tasks", Right.VIEW, Subject.TASK, Place.CLUSTER),
     TASK_INSPECT("GET /tasks/{id}", Right.VIEW, Subject.TASK, Place.CLUSTER),
     TASK_LOGS("GET /tasks/{id}/logs", Right.VIEW, Subject.TASK, Place.HOST),

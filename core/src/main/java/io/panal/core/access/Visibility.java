@@ -130,6 +130,11 @@ public record Visibility(User user, User.Rights rights, View view) {
             case CONTAINER_LIST -> {
                 return isOwnContainer(json);
             }
+            case STACK_RELEASES -> {
+                if (!rights.deploys(json.path("Stack").asString(""))) {
+                    withoutValues(json);
+                }
+            }
             case ROUTE_PROXIES -> json.retain("Hostname", "Problem");
             // A condition may name the task of another stack.
             case NODE_LIST, NODE_INSPECT ->

@@ -44,6 +44,7 @@ public record ChangedFields(String object, String stack, List<String> fields) {
                         next.withScaledCount(
                                 service.map(stored -> stored.spec().replicas()).orElse(0L)));
             }
+            case Command.RollBackStack back -> new ChangedFields(back.stack(), back.stack(), List.of());
             case Command.UpdateNode update ->
                 between(view.nodes().find(update.id()).map(Node::spec), update.spec());
             case Command.UpdateCluster update -> between(view.cluster().map(Cluster::spec), update.spec());

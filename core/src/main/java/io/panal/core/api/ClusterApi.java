@@ -96,6 +96,8 @@ public final class ClusterApi {
             case SERVICE_UPDATE -> ServiceCalls.update(ask, name);
             case SERVICE_REMOVE -> ServiceCalls.remove(ask, name);
             case SERVICE_NODES -> OwnCalls.nodes(ask, name);
+            case STACK_RELEASES -> StackCalls.releases(ask, name);
+            case STACK_ROLLBACK -> StackCalls.rollBack(ask, name);
             case TASK_LIST -> TaskCalls.list(ask);
             case TASK_INSPECT -> Answered.json(200, ApiJson.task(view, Lookup.task(view, name)));
             case SECRET_LIST -> SecretCalls.secrets(ask);
@@ -103,15 +105,17 @@ public final class ClusterApi {
             case SECRET_INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(view, name)));
             case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
             case SECRET_REMOVE ->
-                withoutResponse(
-                        new Command.RemoveSecret(Lookup.secret(view, name).id()));
+                withoutResponse(new Command.RemoveSecret(
+                        Lookup.secret(view, name).id(),
+                        query.first("deployment").isPresent()));
             case CONFIG_LIST -> SecretCalls.configs(ask);
             case CONFIG_CREATE -> SecretCalls.createConfig(ask);
             case CONFIG_INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(view, name)));
             case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
             case CONFIG_REMOVE ->
-                withoutResponse(
-                        new Command.RemoveConfig(Lookup.config(view, name).id()));
+                withoutResponse(new Command.RemoveConfig(
+                        Lookup.config(view, name).id(),
+                        query.first("deployment").isPresent()));
             case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
             case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
             case NETWORK_INSPECT -> Answered.json(200, ApiJson.network(Lookup.network(view, name)));

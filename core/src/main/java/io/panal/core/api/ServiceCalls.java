@@ -153,7 +153,10 @@ final class ServiceCalls {
 
     static ApiResult remove(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
-        return new Submit(new Command.RemoveService(service.id()), _ -> Answered.empty(200));
+        return new Submit(
+                new Command.RemoveService(
+                        service.id(), ask.query().first("deployment").map(_ -> deployment(ask))),
+                _ -> Answered.empty(200));
     }
 
     /// Checks the options of a service's attachments, and returns all warnings about the request.

@@ -41,6 +41,7 @@ public final class Problems {
         List<Problem> all = new ArrayList<>(checked(Kind.NODES, NodeProblems::of, seen));
         all.addAll(checked(Kind.PEERS, Problems::peers, seen));
         all.addAll(checked(Kind.SERVICES, ServiceProblems::of, seen));
+        all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
         all.addAll(checked(Kind.LABELS, LabelProblems::of, seen));
         all.addAll(checked(Kind.ROUTES, Problems::routes, seen));

@@ -10,6 +10,7 @@ import io.panal.core.manager.control.Responses;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
+import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.manager.scaler.Scaler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
@@ -67,6 +68,7 @@ final class Leadership {
     private final Sweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
     private final Scaler scaler = new Scaler();
+    private final Verdicts verdicts = new Verdicts();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
     private int batchChanges;
@@ -289,6 +291,7 @@ final class Leadership {
                     || members.hasNews()
                     || postponed
                     || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
+                    || verdicts.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
                 turn(now, effects);
@@ -309,8 +312,8 @@ final class Leadership {
         try {
             admit(turn, responses, effects);
             scaler.reconcile(turn).map(ManagerEffect.Measured::new).ifPresent(effects::add);
-            overdue =
-                    TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
+            overdue = TurnSteps.run(
+                    turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members, verdicts), secrets);
         } catch (RuntimeException | StackOverflowError failure) {
             if (!recover(turn, responses, failure, effects)) {
                 throw failure;
@@ -389,6 +392,7 @@ final class Leadership {
             (agenda.isIdle() && !postponed ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
             times.add(volumes.wakeAt());
+            verdicts.wakeAt(view).ifPresent(times::add);
             scaler.wakeAt(view).ifPresent(times::add);
             times.add(dispatcher.overdueAt(view));
         }

@@ -8,6 +8,7 @@ import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Services;
+import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
@@ -50,7 +51,12 @@ final class TurnSteps {
 
     /// What a leader keeps from one turn to the next.
     record Memory(
-            Agenda agenda, Rollouts rollouts, Dispatcher dispatcher, VolumeSteps volumes, MemberReconciler members) {}
+            Agenda agenda,
+            Rollouts rollouts,
+            Dispatcher dispatcher,
+            VolumeSteps volumes,
+            MemberReconciler members,
+            Verdicts verdicts) {}
 
     /// @return see [Dispatcher#overdueAt]
     static Instant run(Turn turn, Memory memory, Secrets secrets) {
@@ -83,6 +89,7 @@ final class TurnSteps {
             turn.apply(plan);
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
         }
+        memory.verdicts().reconcile(turn, asked);
         volumes.pinRunning(turn, dispatcher.unclaimed());
         Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
         turn.retry(retried);
@@ -170,6 +177,7 @@ final class TurnSteps {
                         .forEach(agenda::wake);
             }
             case Task task -> agenda.wake(task);
+            case Revision revision when revision.isOfStack() -> {}
             case Revision revision -> agenda.wake(revision.serviceId());
             case Node node -> {
                 view.tasksOn(node.id()).forEach(agenda::wake);

@@ -17,8 +17,14 @@ import java.util.stream.Stream;
 /// @param isListed whether the client has named all companions. The stock client names none: only the id connects
 ///   its services
 /// @param author empty in a swarm without users
+/// @param caller who has sent the request, as the audit log names them
 public record Deployment(
-        String id, List<String> companions, List<String> neighbours, boolean isListed, Optional<Author> author) {
+        String id,
+        List<String> companions,
+        List<String> neighbours,
+        boolean isListed,
+        Optional<Author> author,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String caller) {
     /// The label with the name of an object's stack.
     public static final String STACK = "com.docker.stack.namespace";
 
@@ -31,7 +37,7 @@ public record Deployment(
     }
 
     public Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
-        this(id, companions, neighbours, isListed, Optional.empty());
+        this(id, companions, neighbours, isListed, Optional.empty(), "");
     }
 
     /// @param isConfined whether a deployer has ever written the service. Its tasks then lack `NET_RAW`, and nodes
@@ -54,7 +60,11 @@ public record Deployment(
     }
 
     public Deployment withAuthor(Author next) {
-        return new Deployment(id, companions, neighbours, isListed, Optional.of(next));
+        return new Deployment(id, companions, neighbours, isListed, Optional.of(next), caller);
+    }
+
+    public Deployment withCaller(String name) {
+        return new Deployment(id, companions, neighbours, isListed, author, name);
     }
 
     public boolean isConfined() {
@@ -75,6 +85,6 @@ public record Deployment(
     }
 
     public Deployment withSharers(Collection<String> writers, Collection<String> others) {
-        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author);
+        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed, author, caller);
     }
 }

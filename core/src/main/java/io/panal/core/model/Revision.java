@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.model.StackRecord.StackRelease;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
 /// @param managerDigest the digest of the image that a manager had under the spec's tag, for nodes that get none
 ///     from a registry; empty if the spec has a digest or the manager had no such image
 /// @param isPrepared whether a task that is gone has run the `pre_start` commands that run once
+/// @param history present if it belongs to no service, and only carries an entry of a stack's history
 public record Revision(
         Id<Revision> id,
         Meta meta,
@@ -23,8 +25,11 @@ public record Revision(
         Optional<TaskExtensions> extensions,
         String registryAuth,
         String managerDigest,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isPrepared)
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean isPrepared,
+        Optional<StackRecord.Sized> history)
         implements Stored<Revision> {
+    private static final String OF_STACK = "stack/";
+
     public Revision {
         hostPorts = List.copyOf(hostPorts);
     }
@@ -37,7 +42,46 @@ public record Revision(
             TaskSpec spec,
             List<PortConfig> hostPorts,
             String registryAuth) {
-        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "", false);
+        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "", false, Optional.empty());
+    }
+
+    public static Revision carrying(Id<Revision> id, String stack, StackRecord.Sized entry) {
+        var empty = new TaskSpec(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                0,
+                "");
+        return new Revision(
+                id,
+                Meta.UNSTAMPED,
+                ownerOf(stack),
+                empty,
+                List.of(),
+                Optional.empty(),
+                "",
+                "",
+                false,
+                Optional.of(entry));
+    }
+
+    /// What the carriers of a stack's history have in place of a service's id.
+    public static Id<Service> ownerOf(String stack) {
+        return new Id<>(OF_STACK + stack);
+    }
+
+    /// Also true if a manager of Panal 0.2.0 has dropped the entry.
+    public boolean isOfStack() {
+        return serviceId.value().startsWith(OF_STACK);
+    }
+
+    public Optional<StackRelease> release() {
+        return history.isPresent() && history.get().content() instanceof StackRelease release
+                ? Optional.of(release)
+                : Optional.empty();
     }
 
     /// Whether tasks of this revision also match another spec of the service.
@@ -60,19 +104,23 @@ public record Revision(
     }
 
     public Revision authorised(String credentials) {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared);
+        return new Revision(
+                id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared, history);
     }
 
     public Revision withManagerDigest(String digest) {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared);
+        return new Revision(
+                id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared, history);
     }
 
     public Revision prepared() {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true);
+        return new Revision(
+                id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true, history);
     }
 
     @Override
     public Revision stamped(Meta stamp) {
-        return new Revision(id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, isPrepared);
+        return new Revision(
+                id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, isPrepared, history);
     }
 }

@@ -300,6 +300,23 @@ public record Service(
         return mayRollBack ? previousSpec : Optional.empty();
     }
 
+    /// Whether the updater has undone its last change. Only a user's rollback leaves a previous spec.
+    public boolean isRolledBack() {
+        return previousSpec.isEmpty()
+                && updateStatus
+                        .filter(status -> switch (status.state()) {
+                            case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
+                            case UPDATING, PAUSED, COMPLETED -> false;
+                        })
+                        .isPresent();
+    }
+
+    public boolean isPaused() {
+        return updateStatus
+                .filter(status -> status.state() == UpdateState.PAUSED || status.state() == UpdateState.ROLLBACK_PAUSED)
+                .isPresent();
+    }
+
     /// Whether a deployer has ever written it.
     public boolean isConfined() {
         return deployment.filter(Deployment::isConfined).isPresent();

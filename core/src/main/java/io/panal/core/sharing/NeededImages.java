@@ -4,9 +4,12 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.StackRecord.Member;
+import io.panal.core.model.StackRecord.StackRelease;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.store.StackHistory;
 import io.panal.core.store.View;
 import io.panal.core.text.ImageNames;
 import java.util.NavigableSet;
@@ -16,6 +19,9 @@ import java.util.stream.Stream;
 
 /// The images that the swarm's services need: those of their tasks and hooks, now and after a rollback.
 public final class NeededImages {
+    /// Of each stack. The images of its whole history could fill a disk.
+    private static final int GOOD_RELEASES = 3;
+
     private NeededImages() {}
 
     /// How a name is compared: its digest if it has one, otherwise its full form with a tag.
@@ -47,7 +53,25 @@ public final class NeededImages {
                 keys.add(revision.managerDigest());
             }
         }
+        view.revisions().all().stream()
+                .flatMap(revision -> revision.release().stream())
+                .map(release -> release.origin().stack())
+                .distinct()
+                .forEach(stack -> add(new StackHistory(stack, view), keys));
         return keys;
+    }
+
+    private static void add(StackHistory history, NavigableSet<String> keys) {
+        Stream<StackRelease> good =
+                history.releases().stream().filter(StackRelease::hasSucceeded).limit(GOOD_RELEASES);
+        for (Member member : Stream.concat(good, history.previous().stream())
+                .flatMap(release -> history.members(release).stream())
+                .toList()) {
+            add(member.spec().taskTemplate(), member.spec().extensions().ofTask(), keys);
+            if (!member.managerDigest().isEmpty()) {
+                keys.add(member.managerDigest());
+            }
+        }
     }
 
     private static boolean isOf(Revision revision, Task task) {

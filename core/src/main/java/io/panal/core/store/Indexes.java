@@ -65,6 +65,7 @@ final class Indexes {
     static final String WITH_LOG = "with log";
     static final String IMPAIRED = "impaired";
     static final String RECEIVER = "receiver";
+    static final String OPEN = "open";
     static final String ENLISTED = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
@@ -108,8 +109,11 @@ final class Indexes {
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.REVISION.name(),
-                Table.<Revision>empty(List.of(new Index<>(
-                        BY_SERVICE, revision -> List.of(revision.serviceId().value())))));
+                Table.<Revision>empty(List.of(
+                        new Index<>(
+                                BY_SERVICE,
+                                revision -> List.of(revision.serviceId().value())),
+                        new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.TASK.name(),
                 Table.<Task>empty(List.of(
@@ -297,6 +301,14 @@ final class Indexes {
                 mode.count() > 0 && service.spec().scalePolicy().isPresent() ? List.of(SCALING) : List.of();
             case Mode.ReplicatedJob _ -> List.of();
         };
+    }
+
+    private static List<String> standing(Revision revision) {
+        return revision.release()
+                        .filter(release -> release.judgement().isOpen())
+                        .isPresent()
+                ? List.of(OPEN)
+                : List.of();
     }
 
     private static List<String> standing(Node node) {

@@ -397,6 +397,11 @@ public final class View {
         return revisions().under(Indexes.BY_SERVICE, service.value());
     }
 
+    /// The carriers of the releases whose verdict may still change.
+    public Collection<Revision> openReleases() {
+        return revisions().under(Indexes.BY_STANDING, Indexes.OPEN);
+    }
+
     public Optional<Service> serviceNamed(String name) {
         return services().under(Indexes.BY_NAME, name).stream().findFirst();
     }

@@ -659,4 +659,32 @@ class DeployerTest {
                                 volumes(IntStream.range(0, 70).mapToObj(each -> "shop_%d-%d".formatted(at, each))))),
                 "200 volumes");
     }
+
+    private Command.CreateService deployed(String id, String spec, String login, Deployment by) {
+        var plain = (Command.CreateService) command(id, "/services/create", spec);
+        return new Command.CreateService(plain.id(), plain.spec(), login).withDeployment(by);
+    }
+
+    @Test
+    void aStacksRollbackIsJudgedAgain() {
+        done(deployed("web", spec("container", "'CapabilityAdd':['ALL']"), "", Deployment.unlisted("1")));
+        done(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.unlisted("2"))));
+
+        denied(new Command.RollBackStack("shop", 1, Deployment.unlisted("3")), "CapabilityAdd");
+        denied(new Command.RollBackStack("bank", 1, Deployment.unlisted("3")), "--deploy bank");
+    }
+
+    @Test
+    void aServiceReturnsWithItsLoginAndItsConfinement() {
+        Deployment ofAna = Deployment.unlisted("1").withAuthor(new Deployment.Author("ana", true));
+        done(new Command.OfUser(ANA, deployed("web", spec("", ""), "login", ofAna)));
+        done(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.unlisted("2"))));
+
+        done(new Command.RollBackStack("shop", 1, Deployment.unlisted("3")));
+
+        Service service = cluster.view.serviceNamed("shop_web").orElseThrow();
+        assertThat(service.isConfined()).isTrue();
+        assertThat(cluster.view.revisions().require(service.revision()).registryAuth())
+                .isEqualTo("login");
+    }
 }

@@ -1,8 +1,12 @@
 package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -129,5 +133,38 @@ class WordPressIT {
         client.during("a reboot", swarm::rebootEverything);
         assertThat(migrations()).isEqualTo("2");
         swarm.awaitNoProblem();
+    }
+
+    @Test
+    @Order(5)
+    void onlyABadReleaseIsRolledBackAlertedAndListed() throws IOException {
+        var alerts = new StringBuffer();
+        HttpServer hook = HttpServer.create(new InetSocketAddress(swarm.place().host(), 0), 0);
+        hook.createContext("/", exchange -> {
+            alerts.append(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(204, -1);
+        });
+        hook.start();
+        try {
+            swarm.awaitNoProblem();
+            swarm.panal("alert add --after=1s hook http://%s:%d/"
+                    .formatted(swarm.place().host(), hook.getAddress().getPort()));
+            deploy(3);
+            assertThat(swarm.place().inside("one", "panal doctor").said()).contains("ok     services");
+            assertThat(alerts.toString()).doesNotContain("blog");
+
+            assertThatThrownBy(() -> swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", "no PHP")))
+                    .hasMessageContaining("rolled back");
+
+            Eventually.asserted(() -> assertThat(alerts.toString()).contains("of stack blog was rolled back"));
+            assertThat(swarm.panal("stack history blog"))
+                    .containsPattern("rolled back +blog_web=wordpress:6.*pre_start.*\n.*succeeded");
+            swarm.panal("stack rollback blog");
+            swarm.awaitNoProblem();
+            assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").must())
+                    .contains("Hello world!");
+        } finally {
+            hook.stop(0);
+        }
     }
 }

@@ -14,11 +14,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Processor, memory and load, also for readers. The answer is empty if the manager does not measure them.
+/// Processor, memory, load and releases, also for readers. The answer is empty if the manager has none.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
     @Override
     public void add(Router router) {
         router.on("GET", access.path() + "/usage", this::usage);
+        router.on(
+                "GET",
+                access.path() + "/releases/{stack}",
+                call -> pass(call, RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
         router.on(
                 "GET",
                 access.path() + "/scaling/{service}",

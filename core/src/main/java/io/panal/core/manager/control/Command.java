@@ -126,7 +126,15 @@ public sealed interface Command {
         }
     }
 
-    record RemoveService(Id<Service> id) implements Command {}
+    /// @param deployment the deployment that prunes it
+    record RemoveService(Id<Service> id, Optional<Deployment> deployment) implements Command {
+        public RemoveService(Id<Service> id) {
+            this(id, Optional.empty());
+        }
+    }
+
+    /// Returns a whole stack to a recorded release, or changes nothing.
+    record RollBackStack(String stack, int release, Deployment deployment) implements Command {}
 
     /// Spreads tasks over the nodes again.
     ///
@@ -189,14 +197,24 @@ public sealed interface Command {
         }
     }
 
-    record RemoveSecret(Id<Secret> id) implements Command {}
+    /// @param isPruned whether a deployment removes it, so that its stack's history may keep it
+    record RemoveSecret(Id<Secret> id, boolean isPruned) implements Command {
+        public RemoveSecret(Id<Secret> id) {
+            this(id, false);
+        }
+    }
 
     record CreateConfig(Id<Config> id, Config.ConfigSpec spec) implements Command {}
 
     /// Changes only the labels.
     record UpdateConfig(Id<Config> id, long version, Map<String, String> labels) implements Command {}
 
-    record RemoveConfig(Id<Config> id) implements Command {}
+    /// @param isPruned whether a deployment removes it, so that its stack's history may keep it
+    record RemoveConfig(Id<Config> id, boolean isPruned) implements Command {
+        public RemoveConfig(Id<Config> id) {
+            this(id, false);
+        }
+    }
 
     record CreateIssuer(Issuer issuer) implements Command {}
 

@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Voters;
 import io.panal.core.store.Kind;
+import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 
 /// Checks commands and adds their changes to the draft. A refused command changes nothing.
@@ -12,6 +13,13 @@ public final class Control {
     /// @param members the members of consensus
     /// @return the answer to send after the turn is committed
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+        View before = turn.view();
+        Response response = checked(command, turn, members, unclaimed);
+        ReleaseControl.record(command, response, before, turn);
+        return response;
+    }
+
+    private static Response checked(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return Repetition.refusal(command, turn.view())
                 .or(() -> LabelChecks.refusal(command, turn.view()))
                 .orElseGet(() -> carriedOut(command, turn, members, unclaimed));
@@ -39,11 +47,22 @@ public final class Control {
             case Command.ChangeVolume change -> VolumeControl.apply(change, turn);
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
+            case Command.RollBackStack back ->
+                ReleaseRestore.apply(back, turn, (step, trial) -> checked(step, trial, members, unclaimed));
+            case Command.OfUser asked
+            when asked.command() instanceof Command.RollBackStack back ->
+                UserControl.refusal(asked, turn, unclaimed)
+                        .<Response>map(Response.Denied::new)
+                        .orElseGet(() -> ReleaseRestore.apply(
+                                back,
+                                turn,
+                                (step, trial) ->
+                                        checked(new Command.OfUser(asked.user(), step), trial, members, unclaimed)));
             case Command.OfUser asked ->
                 UserControl.refusal(asked, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() ->
-                                UserControl.signed(asked, apply(asked.command(), turn, members, unclaimed), turn));
+                                UserControl.signed(asked, checked(asked.command(), turn, members, unclaimed), turn));
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);

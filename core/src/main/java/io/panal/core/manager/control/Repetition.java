@@ -60,6 +60,7 @@ public final class Repetition {
                     Command.PartNode _,
                     Command.FarewellNode _,
                     Command.CreateIssuer _,
+                    Command.RollBackStack _,
                     Command.StoreCertificates _ -> false;
         };
     }
@@ -144,6 +145,7 @@ public final class Repetition {
                     Command.PartNode _,
                     Command.FarewellNode _,
                     Command.CreateIssuer _,
+                    Command.RollBackStack _,
                     Command.StoreCertificates _ -> last;
         };
     }

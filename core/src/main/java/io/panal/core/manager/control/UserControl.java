@@ -78,6 +78,7 @@ final class UserControl {
                         .or(() -> deployer.refusalOfSize(update));
             case Command.RemoveService remove ->
                 view.services().find(remove.id()).flatMap(deployer::refusalToUse);
+            case Command.RollBackStack back -> deployer.refusalOfStack(back.stack());
             case Command.CreateNetwork create -> deployer.refusalToCreate(create.spec());
             case Command.RemoveNetwork remove ->
                 view.networks().find(remove.id()).flatMap(deployer::refusalToUse);

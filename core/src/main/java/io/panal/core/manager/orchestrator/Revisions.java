@@ -40,7 +40,8 @@ public final class Revisions {
                 spec.extensions().ofTask(),
                 "",
                 "",
-                false));
+                false,
+                Optional.empty()));
         // The manager that got this request may not be the one that has the image.
         Optional<Revision> ofSameTag =
                 present.filter(revision -> revision.imageName().equals(plain.imageName()));

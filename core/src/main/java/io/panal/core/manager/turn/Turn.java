@@ -49,6 +49,11 @@ public final class Turn {
         this.limits = limits;
     }
 
+    /// A turn that begins with this one's state, and whose changes can be thrown away.
+    public Turn trial() {
+        return new Turn(view(), moment, names, limits, quarantine);
+    }
+
     /// The state with all changes so far.
     public View view() {
         return draft.view();

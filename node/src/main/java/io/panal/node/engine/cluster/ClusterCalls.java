@@ -110,7 +110,7 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Response response = submit(StockDeployments.added(submit.command(), call), view);
+        Response response = submit(StockDeployments.added(submit.command(), call, view), view);
         return ServiceBodies.hasLostItsName(request, completed, response)
                 ? Optional.empty()
                 : Optional.of(submit.outcome(response));
@@ -133,7 +133,7 @@ public final class ClusterCalls {
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Response response = submit(StockDeployments.added(submit.command(), call), view);
+                Response response = submit(StockDeployments.added(submit.command(), call, view), view);
                 if (ServiceBodies.hasLostItsName(request, completed, response)) {
                     respondFromNewestState(call, request);
                 } else {
@@ -154,6 +154,10 @@ public final class ClusterCalls {
         } else if (command instanceof Command.UpdateService update) {
             ports = update.rollback() ? ports : update.spec().ports();
             command = update.withDeployment(signed(update.deployment(), view));
+        } else if (command instanceof Command.RemoveService remove) {
+            command = new Command.RemoveService(remove.id(), Optional.of(signed(remove.deployment(), view)));
+        } else if (command instanceof Command.RollBackStack(String stack, int release, Deployment run)) {
+            command = new Command.RollBackStack(stack, release, signed(Optional.of(run), view));
         }
         caller.submits(ChangedFields.of(command, view));
         Optional<User> user = caller.limited();
@@ -167,7 +171,8 @@ public final class ClusterCalls {
     }
 
     private static Deployment signed(Optional<Deployment> given, View view) {
-        Deployment deployment = given.orElse(Deployment.NONE);
+        Deployment deployment =
+                given.orElse(Deployment.NONE).withCaller(Caller.current().name());
         return view.userAuthority().isEmpty()
                 ? deployment
                 : deployment.withAuthor(new Deployment.Author(

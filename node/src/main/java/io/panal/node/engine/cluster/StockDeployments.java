@@ -3,6 +3,7 @@ package io.panal.node.engine.cluster;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.store.View;
 import io.panal.http.Call;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,20 +15,34 @@ final class StockDeployments {
     private static final String STACK = "com.docker.stack.namespace";
     private static final Pattern OF_STACK = Pattern.compile("\"" + Pattern.quote(STACK) + "=([^\"]+)\"");
 
+    /// Marks a deployment that has removed a service; `--prune` then lists the services again.
+    private static final String PRUNING = "-";
+
     private StockDeployments() {}
 
-    /// Begins a deployment if the request lists the services of a stack.
+    /// Begins a deployment if the request lists the services of a stack. Only `stack rm` lists its secrets too.
     static void note(Call call, Supplier<String> freshName) {
-        if (call.path().equals("/services")) {
-            OF_STACK.matcher(call.query().text("filters"))
-                    .results()
-                    .findFirst()
-                    .ifPresent(stack -> call.exchange().remember(freshName.get() + " " + stack.group(1)));
+        if (!call.path().equals("/services") && !call.path().equals("/secrets")) {
+            return;
         }
+        OF_STACK.matcher(call.query().text("filters")).results().findFirst().ifPresent(stack -> {
+            String last = call.exchange().remembered().orElse("");
+            boolean continues = last.startsWith(PRUNING) && last.endsWith(" " + stack.group(1));
+            String run = continues ? last.substring(PRUNING.length()) : freshName.get() + " " + stack.group(1);
+            call.exchange().remember(call.path().equals("/services") ? run : " ");
+        });
     }
 
     /// Leaves commands about other things unchanged.
-    static Command added(Command command, Call call) {
+    static Command added(Command command, Call call, View view) {
+        if (command instanceof Command.RemoveService remove
+                && remove.deployment().isEmpty()) {
+            ServiceSpec spec = view.services().require(remove.id()).spec();
+            Optional<Deployment> run = find(call, spec);
+            run.ifPresent(found -> call.exchange()
+                    .remember(PRUNING + found.id() + " " + spec.labels().get(STACK)));
+            return new Command.RemoveService(remove.id(), run);
+        }
         if (command instanceof Command.CreateService create) {
             return find(call, create.spec())
                     .<Command>map(create::withDeployment)
@@ -46,7 +61,7 @@ final class StockDeployments {
                 .remembered()
                 .map(text -> text.split(" ", 2))
                 .filter(words -> words[1].equals(spec.labels().get(STACK))
-                        && call.query().first("companions").isEmpty())
-                .map(words -> Deployment.unlisted(words[0]));
+                        && call.query().first("deployment").isEmpty())
+                .map(words -> Deployment.unlisted(words[0].replace(PRUNING, "")));
     }
 }

@@ -1,0 +1,89 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.ListKind;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `stack history`.
+final class StackReleases implements Subcommand.Action {
+    private static final int CHANGES_SHOWN = 3;
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal stack history",
+            "[OPTIONS] STACK",
+            "List the releases of a stack, the newest first",
+            CommandUsage.TABLE_FORMAT + "--no-trunc   Show all changed services, and whole digests\n",
+            CommandUsage.Arity.ONE);
+    private static final ListKind LISTING = new ListKind(
+            "*formatter.releaseContext",
+            "table {{.Release}}\t{{.CreatedAt}}\t{{.By}}\t{{.Verdict}}\t{{.Changes}}\t{{.Note}}",
+            Map.of(
+                    "Release",
+                    "RELEASE",
+                    "CreatedAt",
+                    "TIME",
+                    "By",
+                    "BY",
+                    "Verdict",
+                    "VERDICT",
+                    "Changes",
+                    "CHANGES",
+                    "Images",
+                    "IMAGES",
+                    "Note",
+                    "NOTE"));
+
+    private StackReleases() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackReleases());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String stack = arguments.operands().getFirst();
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        for (JsonObject release :
+                session.engine().get(Operation.STACK_RELEASES, stack).trees("Releases")) {
+            long target = release.number("ReturnsTo");
+            Map<String, @Nullable Object> row = new HashMap<>();
+            row.put("Release", Long.toString(release.number("Number")));
+            row.put("CreatedAt", release.text("CreatedAt").replaceFirst("\\.[0-9]+", ""));
+            row.put("By", release.text("By"));
+            row.put("Verdict", release.text("Verdict"));
+            row.put("Changes", images(release, release.texts("Changed"), arguments.isOn("no-trunc")));
+            row.put(
+                    "Images",
+                    images(release, new TreeSet<>(release.strings("Images").keySet()), true));
+            row.put("Note", ((target > 0 ? "(returns to " + target + ") " : "") + release.text("Cause")).strip());
+            rows.add(row);
+        }
+        session.out().print(LISTING.render(arguments.text("format"), rows));
+        return 0;
+    }
+
+    private static String images(JsonObject release, Collection<String> services, boolean isWhole) {
+        Map<String, String> images = release.strings("Images");
+        String text = services.stream()
+                .limit(isWhole ? services.size() : CHANGES_SHOWN)
+                .map(name -> name + (images.containsKey(name) ? "=" + images.get(name) : " removed"))
+                .collect(Collectors.joining(", "));
+        int more = services.size() - CHANGES_SHOWN;
+        return isWhole
+                ? text
+                : text.replaceAll("@sha256:(\\w{8})\\w+", "@$1") + (more > 0 ? " and " + more + " more" : "");
+    }
+}

@@ -1,0 +1,72 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.deploy.Rollout;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.StackPaths;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// `stack rollback`.
+final class StackRollback implements Subcommand.Action {
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal stack rollback",
+            "[OPTIONS] STACK [RELEASE]",
+            "Return a whole stack to its previous good release, or to a given one",
+            """
+            -d, --detach   Exit immediately instead of waiting for all tasks to run
+            -q, --quiet   Suppress progress output
+            --timeout duration   Give up waiting after this time (default 10m)
+            """,
+            new CommandUsage.Arity(1, 2, false));
+
+    private StackRollback() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackRollback());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<String> operands = arguments.operands();
+        String stack = operands.getFirst();
+        Map<String, JsonObject> before = specs(stack, session);
+        RequestPath path = RequestPath.of(Operation.STACK_ROLLBACK, stack)
+                .with("release", operands.size() > 1 ? operands.getLast() : "");
+        JsonObject response = session.engine().post(path, Map.of());
+        session.out().println("Returning stack " + stack + " to release " + response.number("ReturnsTo"));
+        Map<String, JsonObject> after = specs(stack, session);
+        Set<String> changed = new TreeSet<>(after.keySet());
+        changed.removeIf(name -> Objects.equals(before.get(name), after.get(name)));
+        before.keySet().stream()
+                .filter(name -> !after.containsKey(name))
+                .forEach(name -> session.out().println("Removing service " + name));
+        changed.forEach(name ->
+                session.out().println((before.containsKey(name) ? "Updating" : "Creating") + " service " + name));
+        session.out().flush();
+        response.texts("Warnings").forEach(session.err()::println);
+        if (!arguments.isOn("detach")) {
+            Rollout.await(session, stack, changed, StackDeploy.timeout(arguments), arguments.isOn("quiet"));
+        }
+        return 0;
+    }
+
+    private static Map<String, JsonObject> specs(String stack, Session session) throws CommandFailure, IOException {
+        Map<String, JsonObject> specs = new TreeMap<>();
+        for (JsonObject service : session.engine().list(StackPaths.labelled(Operation.SERVICE_LIST, stack, Map.of()))) {
+            specs.put(service.text("Spec.Name"), service.tree("Spec"));
+        }
+        return specs;
+    }
+}

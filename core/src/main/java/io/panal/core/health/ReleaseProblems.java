@@ -1,0 +1,61 @@
+package io.panal.core.health;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Service;
+import io.panal.core.model.StackRecord.Judgement;
+import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.StackRecord.Verdict;
+import io.panal.core.store.StackHistory;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Services that run, but not as they were last deployed.
+final class ReleaseProblems {
+    private ReleaseProblems() {}
+
+    static List<Problem> of(Observation seen) {
+        return seen.view().services().all().stream()
+                .filter(Service::isRolledBack)
+                .map(service -> of(service, seen))
+                .toList();
+    }
+
+    private static Problem of(Service service, Observation seen) {
+        String name = service.spec().name();
+        var history = new StackHistory(Stacks.of(service, seen.view()), seen.view());
+        Optional<StackRelease> release = history.releases().stream()
+                .findFirst()
+                .filter(newest -> service.deployment()
+                        .map(Deployment::id)
+                        .equals(Optional.of(newest.origin().deployment())))
+                .filter(newest -> newest.judgement().verdict() == Verdict.ROLLED_BACK);
+        String reason = release.map(StackRelease::judgement)
+                .filter(judgement -> judgement.service().equals(name))
+                .map(Judgement::cause)
+                .or(() -> Verdicts.failureOfUpdate(service, seen.view()))
+                .map(": "::concat)
+                .orElse("");
+        String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
+                .orElse("its update");
+        String cure = release.isPresent() && history.previous().isPresent()
+                ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
+                        .formatted(history.stack())
+                : "deploy a corrected version, or keep this one with `docker service update %s`".formatted(name);
+        Instant since = service.updateStatus()
+                .flatMap(Service.UpdateStatus::startedAt)
+                .orElse(service.meta().updatedAt());
+        return Problem.of(
+                Problem.Subject.of(service),
+                Condition.warning(
+                                Condition.Kind.SERVICES,
+                                "service %s: %s was rolled back%s".formatted(name, subject, reason),
+                                cure)
+                        .withSubject("rollback")
+                        .withSince(seen.dated(since)));
+    }
+}

@@ -1,0 +1,59 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.manager.orchestrator.HistoryWriter;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Stored;
+import io.panal.core.store.View;
+import java.util.Optional;
+
+/// Finds what a command means for the history of a stack.
+final class ReleaseControl {
+    private ReleaseControl() {}
+
+    static void record(Command command, Response response, View before, Turn turn) {
+        boolean isDone = response instanceof Response.Done;
+        switch (command) {
+            case Command.OfUser asked -> record(asked.command(), response, before, turn);
+            case Command.CreateService create -> written(create.spec(), create.deployment(), response, before, turn);
+            case Command.UpdateService update
+            when !update.rollback() -> written(update.spec(), update.deployment(), response, before, turn);
+            case Command.RemoveService remove
+            when isDone -> {
+                ServiceSpec spec = before.services().require(remove.id()).spec();
+                written(spec, remove.deployment(), response, before, turn);
+            }
+            case Command.RemoveSecret remove
+            when isDone && remove.isPruned() -> pruned(before.secrets().require(remove.id()), turn);
+            case Command.RemoveConfig remove
+            when isDone && remove.isPruned() -> pruned(before.configs().require(remove.id()), turn);
+            case Command.RemoveNetwork remove
+            when isDone -> pruned(before.networks().require(remove.id()), turn);
+            case Command _ -> {}
+        }
+    }
+
+    private static void written(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {
+        var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
+        // Another deployment has won a race, or a repetition has met its first attempt.
+        if (writer.stack().isEmpty()
+                || response instanceof Response.OutOfSequence
+                || response instanceof Response.NameTaken) {
+            return;
+        }
+        Optional<Deployment> run = by.filter(deployment -> !deployment.id().isEmpty());
+        if (!(response instanceof Response.Done)) {
+            run.ifPresent(deployment -> writer.refused(spec.name(), deployment));
+        } else if (run.isPresent()) {
+            writer.written(spec.name(), run.get(), before);
+        } else if (turn.view().servicesOfStack(writer.stack()).isEmpty()) {
+            writer.erase();
+        }
+    }
+
+    private static void pruned(Stored<?> object, Turn turn) {
+        new HistoryWriter(Stacks.of(object, turn.view()), turn).pruned(object);
+    }
+}

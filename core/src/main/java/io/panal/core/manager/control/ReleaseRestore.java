@@ -1,0 +1,284 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.orchestrator.HistoryWriter;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
+import io.panal.core.model.Network;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.StackRecord;
+import io.panal.core.model.StackRecord.Member;
+import io.panal.core.model.StackRecord.Need;
+import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.Stored;
+import io.panal.core.store.StackHistory;
+import io.panal.core.store.View;
+import io.panal.core.text.ImageNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Returns a stack to a release with ordinary commands, which pass all checks again. They run on trial, so that
+/// one refusal changes nothing.
+final class ReleaseRestore {
+    private final StackHistory history;
+    private final Deployment run;
+    private final Turn trial;
+    private final BiFunction<Command, Turn, Response> control;
+    private final List<String> warnings = new ArrayList<>();
+
+    /// The object that stands for each needed one now, by the recorded id.
+    private final Map<String, Stored<?>> successors = new TreeMap<>();
+
+    private ReleaseRestore(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> control) {
+        this.history = new StackHistory(command.stack(), turn.view());
+        this.run = command.deployment();
+        this.trial = turn.trial();
+        this.control = control;
+    }
+
+    /// @param control carries out a command with the caller's rights
+    static Response apply(Command.RollBackStack command, Turn turn, BiFunction<Command, Turn, Response> control) {
+        var restore = new ReleaseRestore(command, turn, control);
+        Optional<Response> refusal = restore.attempt(command.release());
+        if (refusal.isPresent()) {
+            String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
+                    .formatted(command.stack(), command.release(), reason(refusal.get()));
+            return refusal.get() instanceof Response.Denied
+                    ? new Response.Denied(reason)
+                    : new Response.Refused(reason);
+        }
+        restore.trial.draft().changes().forEach(turn.draft()::add);
+        new HistoryWriter(command.stack(), turn).begin(command.deployment(), command.release(), restore.history.view());
+        return new Response.Done(command.stack(), 0, restore.warnings);
+    }
+
+    private static String reason(Response response) {
+        return switch (response) {
+            case Response.Done _ -> "";
+            case Response.Missing(String reason) -> reason;
+            case Response.Conflict(String reason) -> reason;
+            case Response.NameTaken(String reason) -> reason;
+            case Response.Denied(String reason) -> reason;
+            case Response.Refused(String reason) -> reason;
+            case Response.OutOfSequence(String reason) -> reason;
+            case Response.Unsupported(String reason) -> reason;
+            case Response.Unavailable(String reason) -> reason;
+        };
+    }
+
+    /// @return the refusal, here and below; empty if it is done
+    private Optional<Response> attempt(int number) {
+        Optional<StackRelease> release = history.release(number);
+        List<Member> members = release.map(history::members).orElse(List.of());
+        if (members.isEmpty()
+                || members.size() < release.orElseThrow().services().size()) {
+            return Optional.of(new Response.Refused("the history lacks its services: deploy its file instead"));
+        }
+        // A service cannot change its mode.
+        List<Service> surplus = history.view().servicesOfStack(history.stack()).stream()
+                .filter(service -> members.stream()
+                        .map(Member::spec)
+                        .noneMatch(spec -> spec.name().equals(service.spec().name())
+                                && spec.mode()
+                                        .getClass()
+                                        .equals(service.spec().mode().getClass())))
+                .toList();
+        return each(
+                        members.stream()
+                                .flatMap(member -> member.needs().stream())
+                                .distinct()
+                                .toList(),
+                        this::provide)
+                .or(() -> each(surplus, service -> send(new Command.RemoveService(service.id()))))
+                .or(() -> each(members, this::write));
+    }
+
+    /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
+    private static <T> Optional<Response> each(List<T> subjects, Function<T, Optional<Response>> step) {
+        List<T> refused = new ArrayList<>();
+        Optional<Response> refusal = Optional.empty();
+        for (T subject : subjects) {
+            Optional<Response> response = step.apply(subject);
+            if (response.isPresent()) {
+                refused.add(subject);
+                refusal = response;
+            }
+        }
+        return refused.size() == subjects.size() ? refusal : each(refused.reversed(), step);
+    }
+
+    private Optional<Response> send(Command command) {
+        Response response = control.apply(command, trial);
+        if (response instanceof Response.Done done) {
+            warnings.addAll(done.warnings());
+            return Optional.empty();
+        }
+        return Optional.of(response);
+    }
+
+    private Optional<Response> provide(Need need) {
+        View view = trial.view();
+        Optional<? extends Stored<?>> present =
+                need.kind().equals("network") ? view.networkNamed(need.name()) : view.find(need.kind(), need.id());
+        if (present.isPresent()) {
+            successors.put(need.id(), present.get());
+            return Optional.empty();
+        }
+        Optional<StackRecord.Pruned> kept = history.find(history.idOfPruned(need.id()), StackRecord.Pruned.class);
+        if (kept.isEmpty()) {
+            return Optional.of(new Response.Refused(
+                    "%s %s was removed: deploy the release's file instead".formatted(need.kind(), need.name())));
+        }
+        return switch (kept.get().object()) {
+            case Network network ->
+                send(new Command.CreateNetwork(trial.newId(), network.spec())).or(() -> provide(need));
+            case Secret secret ->
+                restore(secret, need.name(), secret.spec().labels())
+                        .flatMap(_ -> restore(
+                                secret,
+                                otherName(need),
+                                asVersion(need, secret.spec().labels())));
+            case Config config ->
+                restore(config, need.name(), config.spec().labels())
+                        .flatMap(_ -> restore(
+                                config,
+                                otherName(need),
+                                asVersion(need, config.spec().labels())));
+            case Stored<?> other -> throw new IllegalStateException("a history keeps " + other.id());
+        };
+    }
+
+    /// A later version of a file may have got its name.
+    private static String otherName(Need need) {
+        return "%.55s_%.8s".formatted(need.name(), need.id());
+    }
+
+    private static Map<String, String> asVersion(Need need, Map<String, String> labels) {
+        Map<String, String> next = new TreeMap<>(labels);
+        next.putIfAbsent(Label.VERSION_OF.key(), need.name());
+        return next;
+    }
+
+    private Optional<Response> restore(Secret kept, String name, Map<String, String> labels) {
+        var spec = new Secret.SecretSpec(
+                name,
+                labels,
+                kept.spec().data(),
+                kept.spec().driver(),
+                kept.spec().templating());
+        boolean exists = trial.view().secretNamed(name).map(Secret::spec).equals(Optional.of(spec));
+        Optional<Response> refusal = exists ? Optional.empty() : send(new Command.CreateSecret(trial.newId(), spec));
+        if (refusal.isEmpty()) {
+            Secret secret = trial.view().secretNamed(name).orElseThrow();
+            successors.put(kept.id().value(), secret);
+            if (kept.isOfDeployer() && !exists) {
+                trial.put(secret.ofDeployer());
+            }
+        }
+        return refusal;
+    }
+
+    private Optional<Response> restore(Config kept, String name, Map<String, String> labels) {
+        var spec = new Config.ConfigSpec(
+                name, labels, kept.spec().data(), kept.spec().templating());
+        boolean exists = trial.view().configNamed(name).map(Config::spec).equals(Optional.of(spec));
+        Optional<Response> refusal = exists ? Optional.empty() : send(new Command.CreateConfig(trial.newId(), spec));
+        if (refusal.isEmpty()) {
+            successors.put(kept.id().value(), trial.view().configNamed(name).orElseThrow());
+        }
+        return refusal;
+    }
+
+    private ServiceSpec withSuccessors(Member member) {
+        JsonNode tree = Codec.JSON.tree(member.spec());
+        for (Need need : member.needs()) {
+            Stored<?> successor = Objects.requireNonNull(successors.get(need.id()));
+            if (successor.id().value().equals(need.id())) {
+                continue;
+            }
+            String name = Stacks.nameOf(successor, trial.view());
+            String kind = successor instanceof Secret ? "Secret" : "Config";
+            if (successor instanceof Network) {
+                references(tree, "Target", need)
+                        .forEach(target -> target.put("Target", successor.id().value()));
+            } else if (need.label().isEmpty()) {
+                references(tree, kind + "ID", need)
+                        .forEach(file ->
+                                file.put(kind + "ID", successor.id().value()).put(kind + "Name", name));
+            } else if (!name.equals(need.name())) {
+                tree.withObjectProperty("Labels").put(need.label(), name);
+            }
+        }
+        return Codec.JSON.bind(tree, ServiceSpec.class);
+    }
+
+    private static Stream<ObjectNode> references(JsonNode spec, String field, Need need) {
+        return spec.findParents(field).stream()
+                .filter(parent -> parent.path(field).asString("").equals(need.id()))
+                .map(ObjectNode.class::cast);
+    }
+
+    private Optional<Response> write(Member member) {
+        ServiceSpec spec = withSuccessors(member);
+        Optional<Deployment> by = Optional.of(run.withSharers(
+                member.deployment().companions(), member.deployment().neighbours()));
+        Optional<Service> present = trial.view()
+                .serviceNamed(spec.name())
+                .filter(service -> Stacks.of(service.spec().labels()).equals(history.stack()));
+        if (present.isEmpty()) {
+            return write(
+                    member,
+                    new Command.CreateService(trial.newId(), spec, member.registryAuth(), member.managerDigest(), by));
+        }
+        Service service = present.get();
+        if (service.spec().withScaledCount(1).equals(spec) && !service.isRolledBack() && !service.isPaused()) {
+            return Optional.empty();
+        }
+        // The recorded login may have expired since.
+        Revision revision = trial.view().revisions().require(service.revision());
+        boolean hasLogin = !revision.registryAuth().isEmpty()
+                && ImageNames.domain(revision.imageName())
+                        .equals(ImageNames.domain(spec.taskTemplate().image()));
+        String login = hasLogin ? "" : member.registryAuth();
+        return write(
+                member,
+                new Command.UpdateService(
+                        service.id(),
+                        service.meta().version().index(),
+                        spec,
+                        false,
+                        login,
+                        member.managerDigest(),
+                        by,
+                        false));
+    }
+
+    /// An administrator's rollback does not vouch for what a deployer has written.
+    private Optional<Response> write(Member member, Command command) {
+        Optional<Response> refusal = send(command);
+        if (refusal.isEmpty() && member.deployment().isConfined() && !run.isConfined()) {
+            Service service = trial.view().serviceNamed(member.spec().name()).orElseThrow();
+            var author = new Deployment.Author(
+                    run.caller(),
+                    true,
+                    member.deployment().author().orElseThrow().bindings());
+            trial.put(service.withDeployment(service.deployment().orElseThrow().withAuthor(author)));
+        }
+        return refusal;
+    }
+}

@@ -1,0 +1,232 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Settings;
+import io.panal.core.model.StackRecord;
+import io.panal.core.model.StackRecord.Judgement;
+import io.panal.core.model.StackRecord.Member;
+import io.panal.core.model.StackRecord.Need;
+import io.panal.core.model.StackRecord.StackRelease;
+import io.panal.core.model.Stored;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.route.Routes;
+import io.panal.core.setting.Setting;
+import io.panal.core.store.Kind;
+import io.panal.core.store.StackHistory;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Writes a stack's history, and keeps it within its limits.
+public record HistoryWriter(String stack, Turn turn) {
+    private static final int RELEASES_MAX = 20;
+    private static final int HISTORY_BYTES_MAX = 8 << 20;
+
+    /// What recording adds to a request must fit into the same entry of the log.
+    private static final int REQUEST_BYTES_MAX = 384 << 10;
+
+    private static final int REFUSED_MAX = 20;
+
+    /// A program may keep its connection, and with it the id of a deployment, for days.
+    private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(10);
+
+    private StackHistory history() {
+        return new StackHistory(stack, turn.view());
+    }
+
+    /// A deployment has created, updated or removed a service.
+    public void written(String service, Deployment run, View before) {
+        Optional<StackRelease> release = continuedBy(run);
+        if (release.isEmpty()) {
+            begin(run, 0, before);
+            return;
+        }
+        Map<String, Id<Revision>> services = new TreeMap<>(release.get().services());
+        services.remove(service);
+        services.putAll(record(turn.view().serviceNamed(service).stream().toList()));
+        put(release.get()
+                .continued(
+                        services,
+                        release.get().refused().stream()
+                                .filter(name -> !name.equals(service))
+                                .toList()));
+        trim();
+    }
+
+    /// A deployment that breaks off has not succeeded, however well its first services run.
+    public void refused(String service, Deployment run) {
+        continuedBy(run)
+                .ifPresent(release -> put(release.continued(
+                        release.services(),
+                        Stream.concat(release.refused().stream(), Stream.of(service))
+                                .distinct()
+                                .limit(REFUSED_MAX)
+                                .toList())));
+    }
+
+    /// Deployments that overlap all write to the newest release.
+    private Optional<StackRelease> continuedBy(Deployment run) {
+        List<StackRelease> all = history().releases();
+        boolean isKnown = all.stream()
+                .map(StackRelease::origin)
+                .anyMatch(origin -> origin.deployment().equals(run.id())
+                        && turn.dated(origin.at()).plus(DEPLOYMENT_TIMEOUT).isAfter(turn.now()));
+        return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
+    }
+
+    /// Records the stack as it is now as a new release.
+    public void begin(Deployment run, int returnsTo, View before) {
+        if (returnsTo == 0 && before.servicesOfStack(stack).isEmpty()) {
+            erase();
+        }
+        Optional<StackRelease> last = history().releases().stream().findFirst();
+        last.filter(release -> release.judgement().isOpen())
+                .ifPresent(release -> put(
+                        release.withJudgement(Verdicts.of(release, before, turn).closed())));
+        put(new StackRelease(
+                last.map(StackRelease::number).orElse(0) + 1,
+                new StackRecord.Origin(stack, run.id(), run.caller(), turn.now(), returnsTo),
+                record(turn.view().servicesOfStack(stack)),
+                List.of(),
+                Judgement.PENDING));
+        trim();
+    }
+
+    private Map<String, Id<Revision>> record(Collection<Service> services) {
+        StackHistory history = history();
+        List<StackRelease> releases = history.releases();
+        Map<String, Id<Revision>> ids = new TreeMap<>();
+        int room = REQUEST_BYTES_MAX;
+        for (Service service : services) {
+            Member member = member(service, history.view());
+            Optional<Id<Revision>> known = releases.stream()
+                    .flatMap(release -> Stream.ofNullable(
+                            release.services().get(service.spec().name())))
+                    .filter(id -> history.find(id, Member.class).equals(Optional.of(member)))
+                    .findFirst();
+            Id<Revision> id = known.orElseGet(turn::newId);
+            ids.put(service.spec().name(), id);
+            if (known.isEmpty()) {
+                room -= put(id, member, room);
+            }
+        }
+        return ids;
+    }
+
+    private static Member member(Service service, View view) {
+        ServiceSpec spec = service.spec();
+        List<Need> needs = new ArrayList<>();
+        spec.taskTemplate().containerSpec().ifPresent(container -> {
+            container.secrets().forEach(file -> needs.add(new Need("secret", file.secretId(), file.secretName(), "")));
+            container.configs().forEach(file -> needs.add(new Need("config", file.configId(), file.configName(), "")));
+        });
+        for (Setting<String> label : Settings.SERVICE_SECRETS) {
+            Routes.secret(label, spec, view)
+                    .ifPresent(secret -> needs.add(new Need(
+                            "secret", secret.id().value(), secret.spec().name(), label.key())));
+        }
+        for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
+            Attachments.resolved(target.target(), view)
+                    .ifPresent(network -> needs.add(new Need(
+                            "network", network.id().value(), network.spec().name(), "")));
+        }
+        Revision revision = view.revisions().require(service.revision());
+        Deployment last = service.deployment().orElse(Deployment.NONE);
+        var lasting = new Deployment(
+                "",
+                last.companions(),
+                last.neighbours(),
+                true,
+                last.author().filter(Deployment.Author::isConfined),
+                "");
+        return new Member(spec.withScaledCount(1), revision.registryAuth(), revision.managerDigest(), lasting, needs);
+    }
+
+    /// Keeps a removed object as long as a release needs it.
+    public void pruned(Stored<?> object) {
+        Id<Revision> id = history().idOfPruned(object.id().value());
+        if (history().releases().stream().flatMap(this::entriesOf).anyMatch(id::equals)) {
+            int _ = put(id, new StackRecord.Pruned(object), HISTORY_BYTES_MAX);
+            trim();
+        }
+    }
+
+    public void erase() {
+        history().carriers().forEach(carrier -> turn.delete(Kind.REVISION, carrier.id()));
+    }
+
+    void put(StackRelease release) {
+        int _ = put(history().idOf(release.number()), release, HISTORY_BYTES_MAX);
+    }
+
+    /// @return the bytes that it has stored: none if the entry has more than `room`
+    private int put(Id<Revision> id, StackRecord entry, int room) {
+        int bytes = Codec.BINARY.write(entry).length;
+        if (bytes > room) {
+            return 0;
+        }
+        turn.weigh(bytes);
+        turn.put(Revision.carrying(id, stack, new StackRecord.Sized(entry, bytes)));
+        return bytes;
+    }
+
+    /// The last good release comes second, so that a row of bad ones does not push it out.
+    private void trim() {
+        StackHistory history = history();
+        List<StackRelease> releases = new ArrayList<>(history.releases());
+        releases.stream().skip(1).filter(StackRelease::hasSucceeded).findFirst().ifPresent(good -> {
+            releases.remove(good);
+            releases.add(1, good);
+        });
+        Set<Id<Revision>> kept = new LinkedHashSet<>();
+        long bytes = 0;
+        for (Id<Revision> id : releases.stream()
+                .limit(RELEASES_MAX)
+                .flatMap(this::entriesOf)
+                .distinct()
+                .toList()) {
+            bytes += history.view()
+                    .revisions()
+                    .find(id)
+                    .flatMap(Revision::history)
+                    .map(StackRecord.Sized::bytes)
+                    .orElse(0);
+            if (bytes <= HISTORY_BYTES_MAX) {
+                kept.add(id);
+            }
+        }
+        for (Revision carrier : history.carriers()) {
+            if (!kept.contains(carrier.id())) {
+                turn.delete(Kind.REVISION, carrier.id());
+            }
+        }
+    }
+
+    private Stream<Id<Revision>> entriesOf(StackRelease release) {
+        StackHistory history = history();
+        return Stream.of(
+                        Stream.of(history.idOf(release.number())),
+                        release.services().values().stream(),
+                        history.members(release).stream()
+                                .flatMap(member -> member.needs().stream())
+                                .map(Need::id)
+                                .distinct()
+                                .map(history::idOfPruned))
+                .flatMap(ids -> ids);
+    }
+}

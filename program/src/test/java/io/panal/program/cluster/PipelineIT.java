@@ -1,0 +1,86 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The manual's pipeline, with the stock client and a deployer's key.
+class PipelineIT {
+    private static final String FILE = """
+            services:
+              %s:
+                image: busybox
+                command: sh -c '%s'
+                environment: {WORD: private-value}
+                stop_grace_period: 0s
+                deploy: {update_config: {failure_action: rollback, monitor: 2s}, rollback_config: {monitor: 1s}}
+            """;
+
+    private final Place place = Place.make();
+
+    @TempDir
+    private Path home;
+
+    @Test
+    void aBadReleaseTurnsItRedAndTheStackReturns() throws IOException {
+        String pipeline = "SHOP_KEY=$(base64 -w0 pipeline.zip)\n"
+                + Files.readString(Guide.page("start/production.md"))
+                        .replaceFirst("(?s).*(docker context rm -f shop.*?)```.*", "$1");
+        try (place) {
+            place.create("one");
+            try (var _ = ImageRegistry.in(place, "library/busybox")) {
+                place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
+                        .must();
+                shell("""
+                        panal user add pipeline --deploy shop >pipeline.zip
+                        panal user add vera --view shop | docker context import vera -
+                        panal user add otto --deploy other | docker context import otto -
+                        """).must();
+                write("web", "sleep 900");
+                shell(pipeline).must();
+                write("web", "exit 3");
+                Ran bad = shell(pipeline);
+                assertThat(bad.isWell()).isFalse();
+                assertThat(bad.said()).contains("shop_web rollback_");
+                write("web", "sleep 901");
+                shell(pipeline).must();
+                write("renamed", "sleep 900");
+                shell("docker stack deploy --prune --detach=false -c compose.yaml shop")
+                        .must();
+
+                returns();
+            }
+        }
+    }
+
+    private void returns() {
+        assertThat(shell("panal --context vera stack rollback shop").err()).contains("may only view");
+        assertThat(shell("panal --context otto stack rollback shop").err()).contains("no recorded release");
+        assertThat(shell("panal --context otto stack history shop").err()).contains("no recorded release");
+        assertThat(shell("panal --context shop stack rollback shop").must())
+                .contains("to release 3", "Removing service shop_renamed", "Creating service shop_web");
+        assertThat(shell("panal --context vera stack history shop").must())
+                .containsPattern(
+                        "5 .* pipeline +succeeded.*\n4 .* unix:root +succeeded.*shop_web removed.*\n3 .*succeeded.*\n2 .*rolled back.*exit \\(3\\)")
+                .doesNotContain("private-value");
+        assertThat(shell("docker stack rm shop; panal stack history shop").err())
+                .contains("no recorded release");
+    }
+
+    private void write(String service, String command) throws IOException {
+        Files.writeString(home.resolve("compose.yaml"), FILE.formatted(service, command));
+    }
+
+    private Ran shell(String script) {
+        Map<String, String> environment = new HashMap<>(place.surroundings("one"));
+        environment.put("PATH", place.launcher().getParent() + ":" + System.getenv("PATH"));
+        return Commands.run(environment, List.of("bash", "-ec", "cd " + home + "\n" + script));
+    }
+}

@@ -1,0 +1,196 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.model.Problem;
+import io.panal.core.store.Snapshot;
+import io.panal.core.store.StackHistory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The history of a stack, its verdicts, and the way back.
+class StackReleasesTest {
+    private static final String WEB = """
+            services:
+              web:
+                image: %s
+                configs: [page]
+                deploy: {update_config: {failure_action: rollback, order: start-first}}
+            configs: {page: {content: "%s"}}
+            """;
+
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 1);
+    private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
+
+    StackReleasesTest() {
+        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(3, Duration.ofSeconds(1)));
+        swarm.images().say("once", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(1)));
+    }
+
+    private String ended(int status, int expected) {
+        String printed = client.printed();
+        assertThat(status).as(printed).isEqualTo(expected);
+        return printed;
+    }
+
+    private String panal(String words, int status) {
+        return ended(client.panal(words.split(" ")), status);
+    }
+
+    private void deploy(String file, int status) {
+        ended(client.deploy(file, "--prune", "--timeout", "2m"), status);
+    }
+
+    private List<String> history() {
+        return panal("stack history --format {{.Release}}:{{.Verdict}} shop", 0)
+                .lines()
+                .toList();
+    }
+
+    private List<Problem> problems() {
+        return Problems.of(new Observation(
+                        swarm.view(),
+                        swarm.machines().getFirst().id(),
+                        swarm.world().now(),
+                        Duration.ZERO))
+                .stream()
+                .filter(problem -> problem.object().type().equals("service"))
+                .toList();
+    }
+
+    private void cure() {
+        assertThat(problems()).hasSize(1);
+        panal(problems().getFirst().cure().split("`")[1].replaceFirst("\\w+ ", ""), 0);
+        assertThat(problems()).isEmpty();
+    }
+
+    private void runsAs(String file) {
+        assertThat(ended(client.deploy(file, "--dry-run"), 0)).doesNotContain("+ ", "~ ");
+    }
+
+    @Test
+    void aBadReleaseIsAProblemUntilTheWholeStackReturns() {
+        deploy(WEB.formatted("web", "1"), 0);
+        assertThat(history()).containsExactly("1:succeeded");
+        deploy(WEB.formatted("bad", "2").replace("services:", "services:\n  more: {image: web}"), 1);
+        swarm.world().advance(Duration.ofMinutes(3));
+
+        assertThat(problems().getFirst().cause()).contains("release 2 of stack shop was rolled back", "exit (3)");
+        cure();
+
+        assertThat(swarm.view().serviceNamed("shop_more")).isEmpty();
+        swarm.world().advance(Duration.ofSeconds(2));
+        assertThat(history()).containsExactly("3:succeeded", "2:rolled back", "1:succeeded");
+    }
+
+    @Test
+    void deployingThePreviousFileEndsTheProblem() {
+        deploy(WEB.formatted("web", "1"), 0);
+        deploy(WEB.formatted("bad", "1"), 1);
+        deploy(WEB.formatted("web", "1"), 0);
+
+        assertThat(problems()).isEmpty();
+        assertThat(history()).startsWith("3:succeeded");
+    }
+
+    @Test
+    void onlyARollbackThatNobodyAskedForIsAProblem() {
+        panal("service create --name lone --update-failure-action rollback web", 0);
+        panal("service update --image web:2 lone", 0);
+        panal("service rollback -d lone", 0);
+        swarm.world().advance(Duration.ofMinutes(1));
+        assertThat(problems()).isEmpty();
+
+        panal("service update -d --image bad lone", 0);
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(problems().getFirst().cause()).contains("its update was rolled back", "exit (3)");
+        cure();
+    }
+
+    @Test
+    void prunedVersionsReturnAlsoIfAnotherHasTheirName() {
+        for (int version = 1; version <= 4; version++) {
+            deploy(WEB.formatted("web:" + version, version), 0);
+        }
+        for (int version : List.of(1, 2, 4, 1)) {
+            panal("stack rollback shop " + version, 0);
+            runsAs(WEB.formatted("web:" + version, version));
+        }
+        assertThat(swarm.view().configs().all()).hasSize(4);
+    }
+
+    @Test
+    void aPrunedServiceReturnsWithItsSecretAndNetwork(@TempDir Path directory) throws IOException {
+        String first =
+                "{services: {old: {image: web, ports: ['81:80'], secrets: [key], networks: [back]}}, networks: {back: {}}, secrets: {key: {file: %s}}}"
+                        .formatted(Files.writeString(directory.resolve("key"), "sesame"));
+        deploy(first, 0);
+        deploy("services: {web: {image: web, ports: ['81:80']}}", 0);
+        assertThat(swarm.view().secrets().all()).isEmpty();
+        assertThat(Snapshot.read(Snapshot.write(swarm.view())).revisions().all())
+                .containsExactlyElementsOf(swarm.view().revisions().all());
+
+        assertThat(panal("stack rollback shop", 0)).contains("Removing service shop_web", "Creating service shop_old");
+        runsAs(first);
+
+        panal("stack rm shop", 0);
+        assertThat(new StackHistory("shop", swarm.view()).carriers()).isEmpty();
+    }
+
+    @Test
+    void aRollbackThatCannotBeWholeChangesNothing() {
+        deploy("services: {a: {image: web}, b: {image: web, ports: ['81:80']}}", 0);
+        deploy(WEB.formatted("web", "1"), 0);
+        deploy(WEB.formatted("web", "2"), 0);
+        panal("service create --name other -p 81:80 web", 0);
+        panal("config rm shop_page", 0);
+        long version = swarm.view().version();
+
+        assertThat(panal("stack rollback shop 1", 1)).contains("nothing was changed", "port '81'");
+        assertThat(panal("stack rollback shop 2", 1)).contains("config shop_page was removed");
+        assertThat(panal("stack rollback shop 9", 1)).contains("has no release 9");
+        assertThat(swarm.view().version()).isEqualTo(version);
+    }
+
+    @Test
+    void badReleasesDoNotPushTheLastGoodOneOut() {
+        deploy(WEB.formatted("web", "good"), 0);
+        for (int version = 2; version <= 25; version++) {
+            deploy(WEB.formatted("bad", version), 1);
+        }
+
+        assertThat(history()).hasSize(20).startsWith("25:rolled back").endsWith("1:succeeded");
+        assertThat(new StackHistory("shop", swarm.view()).carriers()).hasSizeLessThanOrEqualTo(60);
+        assertThat(panal("stack rollback shop", 0)).contains("to release 1\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            web  | mode: global                                 | succeeded
+            web  | replicas: 0                                  | succeeded
+            once | mode: replicated-job                         | succeeded
+            once | restart_policy: {condition: none}            | succeeded
+            once | restart_policy: {delay: 1h}                  | succeeded
+            bad  | replicas: 1                                  | failed
+            bad  | restart_policy: {condition: none}            | failed
+            web  | placement: {constraints: [node.labels.a==b]} | failed
+            """)
+    void theNextLeaderGivesTheVerdict(String image, String deploy, String verdict) {
+        ended(client.deploy("services: {web: {image: %s, deploy: {%s}}}".formatted(image, deploy), "-d"), 0);
+
+        panal("node demote " + swarm.machines().getFirst().name(), 0);
+        swarm.world().advance(Duration.ofMinutes(12));
+
+        assertThat(history()).containsExactly("1:" + verdict);
+    }
+}
