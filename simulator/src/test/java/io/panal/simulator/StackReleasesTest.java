@@ -193,4 +193,13 @@ class StackReleasesTest {
 
         assertThat(history()).containsExactly("1:" + verdict);
     }
+
+    @Test
+    void aDeploymentThatIsRefusedHalfwayHasFailed() {
+        panal("service create --name shop_b web", 0);
+        deploy("services: {a: {image: web}, b: {image: web}}", 1);
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(panal("stack history shop", 0)).containsPattern("failed .* shop_b: the swarm has refused");
+    }
 }

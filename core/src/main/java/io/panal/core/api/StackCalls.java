@@ -21,6 +21,10 @@ import java.util.stream.Stream;
 final class StackCalls {
     private StackCalls() {}
 
+    record ShownHistory(String stack, List<ShownRelease> releases) {}
+
+    record ShownRollback(int returnsTo, List<String> warnings) {}
+
     /// @param changed the services that differ from the release before it, or are gone
     record ShownRelease(
             int number,
@@ -42,7 +46,7 @@ final class StackCalls {
             shown.addFirst(shown(release, specs, previous));
             previous = specs;
         }
-        return Answered.json(200, new TreeMap<>(Map.of("Stack", stack, "Releases", shown)));
+        return Answered.json(200, new ShownHistory(stack, shown));
     }
 
     private static ShownRelease shown(
@@ -82,7 +86,7 @@ final class StackCalls {
         return new ApiResult.Submit(
                 new Command.RollBackStack(
                         stack, number, new Deployment(ask.freshName().get(), List.of(), List.of(), true)),
-                done -> Answered.json(200, new TreeMap<>(Map.of("ReturnsTo", number, "Warnings", done.warnings()))));
+                done -> Answered.json(200, new ShownRollback(number, done.warnings())));
     }
 
     private static StackHistory history(Ask ask, String stack) {

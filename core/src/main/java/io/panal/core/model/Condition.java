@@ -122,6 +122,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).
+        ///
+        /// A service whose update the swarm has rolled back is a warning until you deploy, update or scale
+        /// it again, or [return its stack](stacks.md#releases). A rollback that you have asked for is none.
         SERVICES,
         /// A stored `io.panal.*` label is unknown, misplaced or wrong, or two services give a volume labels that
         /// contradict each other. An earlier release may have accepted it. The object's other labels still

@@ -38,9 +38,12 @@ final class ReleaseControl {
     private static void written(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
         // Another deployment has won a race, or a repetition has met its first attempt.
-        if (writer.stack().isEmpty()
-                || response instanceof Response.OutOfSequence
-                || response instanceof Response.NameTaken) {
+        boolean isOvertaken = response instanceof Response.OutOfSequence
+                || (response instanceof Response.NameTaken
+                        && before.serviceNamed(spec.name())
+                                .map(holder -> Stacks.of(holder, before))
+                                .equals(Optional.of(writer.stack())));
+        if (writer.stack().isEmpty() || isOvertaken) {
             return;
         }
         Optional<Deployment> run = by.filter(deployment -> !deployment.id().isEmpty());
