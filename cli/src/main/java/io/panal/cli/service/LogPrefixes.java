@@ -20,6 +20,7 @@ public final class LogPrefixes {
     private final int digits;
     private final NameLookups names;
     private final Map<String, String> origins = new HashMap<>();
+    private String removedService = "";
 
     /// @param digits how many digits the largest slot has
     public LogPrefixes(Session session, Arguments arguments, int digits) throws CommandFailure {
@@ -27,6 +28,11 @@ public final class LogPrefixes {
         this.arguments = arguments;
         this.digits = digits;
         this.names = new NameLookups(session.engine(), !arguments.isOn("no-resolve"));
+    }
+
+    /// The name of a removed service cannot be looked up.
+    void nameService(String name) {
+        removedService = name;
     }
 
     /// Replaces the details of a line by its origin.
@@ -57,7 +63,7 @@ public final class LogPrefixes {
         String known = origins.get(task);
         if (known == null) {
             String nodeName = names.node(node);
-            String serviceName = names.service(service);
+            String serviceName = removedService.isEmpty() ? names.service(service) : removedService;
             String slot = slot(task);
             String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
             String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;

@@ -34,7 +34,7 @@ public final class ServiceLogs implements Subcommand.Action {
             "panal service logs",
             "[OPTIONS] SERVICE|TASK",
             "Fetch the logs of a service or task",
-            OPTIONS,
+            OPTIONS.replace("--since", "--removed   Read a service that was removed\n--since"),
             CommandUsage.Arity.ONE);
 
     private ServiceLogs() {}
@@ -50,7 +50,9 @@ public final class ServiceLogs implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Source source = source(session, arguments.operand(0));
+        Source source = arguments.isOn("removed")
+                ? new Source(Operation.SERVICE_REMOVED_LOGS, false, 0)
+                : source(session, arguments.operand(0));
         boolean raw = arguments.isOn("raw");
         if (source.tty() && !raw) {
             throw CommandFailure.because("tty service logs only supported with --raw");
@@ -71,6 +73,9 @@ public final class ServiceLogs implements Subcommand.Action {
                 FrameReader.copy(stream, session, line -> line);
             } else {
                 var lines = new LogPrefixes(session, arguments, source.digits());
+                if (arguments.isOn("removed") && !arguments.isOn("no-resolve")) {
+                    lines.nameService(arguments.operand(0));
+                }
                 FrameReader.copy(stream, session, lines::named);
             }
         }

@@ -22,7 +22,10 @@ final class SwarmUpdate implements Subcommand.Action {
             """
             --allow list   Rights that services may have
             --autolock   Change manager autolocking setting (true|false)
-            """ + Settings.OPTIONS + Settings.RAFT_OPTIONS,
+            """ + Settings.OPTIONS + """
+            --log-keep string   Age of removed tasks' logs (7d)
+            --log-keep-size string   Their size on each node (1g)
+            """ + Settings.RAFT_OPTIONS,
             CommandUsage.Arity.NONE);
 
     private SwarmUpdate() {}
@@ -46,6 +49,12 @@ final class SwarmUpdate implements Subcommand.Action {
         Settings.apply(arguments, swarm.tree("Spec"));
         if (arguments.has("allow")) {
             swarm.tree("Spec").make("Labels").put(Label.ALLOW.key(), String.join(",", arguments.all("allow")));
+        }
+        if (arguments.has("log-keep")) {
+            swarm.tree("Spec").make("Labels").put(Label.LOG_KEEP.key(), arguments.text("log-keep"));
+        }
+        if (arguments.has("log-keep-size")) {
+            swarm.tree("Spec").make("Labels").put(Label.LOG_KEEP_SIZE.key(), arguments.text("log-keep-size"));
         }
         Settings.send(session.engine(), swarm, Settings.Rotation.NOTHING);
         session.out().println("Swarm updated.");

@@ -55,6 +55,11 @@ final class Fluentd implements Receiver {
     }
 
     @Override
+    public int localPort() {
+        return wire.localPort();
+    }
+
+    @Override
     public void close() throws IOException {
         wire.close();
     }

@@ -77,6 +77,11 @@ final class Gelf implements Receiver {
     }
 
     @Override
+    public int localPort() {
+        return wire.localPort();
+    }
+
+    @Override
     public void close() throws IOException {
         wire.close();
     }

@@ -42,6 +42,11 @@ final class Journal implements Receiver {
     }
 
     @Override
+    public int localPort() {
+        return wire.localPort();
+    }
+
+    @Override
     public void close() throws IOException {
         wire.close();
     }

@@ -14,4 +14,7 @@ public interface Receiver extends Closeable {
 
     /// @throws IOException if the receiver is not reachable; the caller may then send the line again
     void take(Line line) throws IOException;
+
+    /// This host's port of the TCP connection; 0 without one.
+    int localPort();
 }

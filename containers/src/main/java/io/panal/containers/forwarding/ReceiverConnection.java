@@ -1,20 +1,28 @@
 package io.panal.containers.forwarding;
 
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.UnixDatagrams;
+import io.panal.kernel.time.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 
 /// Sends messages to one address. After a TCP connection has failed, the next message opens a new one. Only one
 /// thread may use it.
 interface ReceiverConnection extends Closeable {
+    /// How long a new connection waits to be refused.
+    Duration REFUSAL_DELAY = Duration.ofMillis(50);
+
     /// @param protocol tcp, udp or unixgram
     /// @param host empty if there is a path
     record Address(String protocol, String host, int port, String path) {
@@ -50,6 +58,10 @@ interface ReceiverConnection extends Closeable {
 
     void send(byte[] message) throws IOException;
 
+    default int localPort() {
+        return 0;
+    }
+
     static ReceiverConnection to(Address address) throws IOException {
         return switch (address.protocol()) {
             case "tcp" -> new Stream(address);
@@ -58,41 +70,93 @@ interface ReceiverConnection extends Closeable {
         };
     }
 
-    /// Sends by TCP.
+    /// Sends by TCP. Receivers confirm nothing, but one that ends with unread bytes resets the connection; the
+    /// messages of its last second are then sent again.
     final class Stream implements ReceiverConnection {
         private static final int TIMEOUT_MILLIS = 5000;
+        private static final Duration REPEATED = Duration.ofSeconds(1);
+        private static final int REPEATED_BYTES_MAX = 256 << 10;
+
+        private record Sent(ByteBuffer message, Deadline forget) {}
 
         private final Address address;
-        private Socket socket = new Socket();
+        private final Deque<Sent> recent = new ArrayDeque<>();
+        private final ByteBuffer ignored = ByteBuffer.allocate(256);
+        private int recentBytes;
+        private SocketChannel channel = SocketChannel.open();
 
-        Stream(Address address) {
+        Stream(Address address) throws IOException {
             this.address = address;
         }
 
         @Override
         public void send(byte[] message) throws IOException {
             try {
-                if (!socket.isConnected()) {
-                    socket.connect(address.socket(), TIMEOUT_MILLIS);
+                if (channel.isConnected() && isEnded()) {
+                    recent.clear();
+                    recentBytes = 0;
+                    channel.close();
                 }
-                socket.getOutputStream().write(message);
+                if (!channel.isConnected()) {
+                    connect();
+                }
+                write(ByteBuffer.wrap(message));
             } catch (IOException broken) {
-                socket.close();
-                socket = new Socket();
+                channel.close();
                 throw broken;
+            }
+            while (!recent.isEmpty()
+                    && (recentBytes > REPEATED_BYTES_MAX
+                            || recent.getFirst().forget().isOver())) {
+                recentBytes -= recent.removeFirst().message().capacity();
+            }
+            recent.add(new Sent(ByteBuffer.wrap(message), Deadline.after(REPEATED)));
+            recentBytes += message.length;
+        }
+
+        /// The first write after the receiver's end would succeed, and be lost.
+        private boolean isEnded() throws IOException {
+            channel.configureBlocking(false);
+            boolean isEnded = channel.read(ignored.clear()) < 0;
+            channel.configureBlocking(true);
+            return isEnded;
+        }
+
+        private void connect() throws IOException {
+            channel.close();
+            channel = SocketChannel.open();
+            channel.socket().connect(address.socket(), TIMEOUT_MILLIS);
+            // A proxy without a server accepts, and closes at once.
+            Interrupts.runOrReturn(() -> Thread.sleep(REFUSAL_DELAY));
+            if (isEnded()) {
+                throw new IOException("it closes each connection");
+            }
+            for (Sent sent : recent) {
+                write(sent.message().duplicate());
+            }
+        }
+
+        private void write(ByteBuffer message) throws IOException {
+            while (message.hasRemaining()) {
+                channel.write(message);
             }
         }
 
         @Override
+        public int localPort() {
+            return channel.socket().getLocalPort();
+        }
+
+        @Override
         public void close() throws IOException {
-            socket.close();
+            channel.close();
         }
     }
 
-    /// Sends by UDP, which may lose messages.
+    /// Sends by UDP, which may lose messages. A connected socket at least learns that nobody listens.
     final class Datagrams implements ReceiverConnection {
         private final Address address;
-        private final DatagramSocket socket = new DatagramSocket();
+        private DatagramChannel channel = DatagramChannel.open();
 
         Datagrams(Address address) throws IOException {
             this.address = address;
@@ -100,12 +164,30 @@ interface ReceiverConnection extends Closeable {
 
         @Override
         public void send(byte[] message) throws IOException {
-            socket.send(new DatagramPacket(message, message.length, address.socket()));
+            InetSocketAddress target = address.socket();
+            boolean isFirst = !channel.isOpen() || !target.equals(channel.getRemoteAddress());
+            try {
+                if (isFirst) {
+                    channel.close();
+                    channel = DatagramChannel.open();
+                    channel.connect(target);
+                }
+                channel.write(ByteBuffer.wrap(message));
+                if (isFirst) {
+                    Interrupts.runOrReturn(() -> Thread.sleep(REFUSAL_DELAY));
+                }
+                channel.configureBlocking(false);
+                int _ = channel.read(ByteBuffer.allocate(1));
+                channel.configureBlocking(true);
+            } catch (IOException refused) {
+                channel.close();
+                throw refused;
+            }
         }
 
         @Override
-        public void close() {
-            socket.close();
+        public void close() throws IOException {
+            channel.close();
         }
     }
 

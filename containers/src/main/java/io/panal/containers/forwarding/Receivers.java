@@ -2,10 +2,15 @@ package io.panal.containers.forwarding;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Docker's log drivers that forward lines, and their options. Start at [#of].
 ///
@@ -69,6 +74,21 @@ public final class Receivers {
             case "fluentd" -> new Fluentd(sender, ReceiverConnection.to(fluentd(options)));
             default -> throw new IllegalArgumentException("not a driver that forwards lines: " + driver);
         };
+    }
+
+    /// The local ports of the TCP connections that have repeated a packet six times, which takes 13 s or more.
+    /// Writing to a host without power succeeds for minutes. Source: Linux, `networking/proc_net_tcp.rst`.
+    public static Set<Integer> unansweredPorts() throws IOException {
+        Set<Integer> ports = new HashSet<>();
+        Path both = Path.of("/proc/net/tcp6");
+        try (Stream<String> lines = Files.lines(Files.exists(both) ? both : Path.of("/proc/net/tcp"))) {
+            lines.skip(1)
+                    .map(line -> line.strip().split(" ", 8))
+                    .filter(fields -> Long.parseLong(fields[6], 16) >= 6)
+                    .forEach(fields ->
+                            ports.add(Integer.parseInt(fields[1].substring(fields[1].indexOf(':') + 1), 16)));
+        }
+        return ports;
     }
 
     /// Reads an address as [URI] does, but with an error message for users.

@@ -19,6 +19,11 @@ final class Syslog implements Receiver {
     }
 
     @Override
+    public int localPort() {
+        return wire.localPort();
+    }
+
+    @Override
     public void close() throws IOException {
         wire.close();
     }

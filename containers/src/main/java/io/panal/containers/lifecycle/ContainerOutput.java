@@ -1,8 +1,8 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.lifecycle.StreamPump.Source;
+import io.panal.containers.logs.Forwarders;
 import io.panal.containers.logs.LogFile;
-import io.panal.containers.logs.LogForwarding;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReader;
 import io.panal.containers.logs.LogReceiver;
@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +27,7 @@ final class ContainerOutput {
     private final String id;
     private final StreamPump pump;
     private final LogPlan plan;
-    private volatile Optional<Thread> forwarding = Optional.empty();
+    private final Forwarders forwarders;
     private final LogFile log;
     private final List<OutputBuffer> taps = new CopyOnWriteArrayList<>();
     /// Whether the last write to the log failed. Only the pump's thread uses it.
@@ -36,7 +35,8 @@ final class ContainerOutput {
 
     private final List<Source> sources = new CopyOnWriteArrayList<>();
 
-    ContainerOutput(StreamPump pump, Path directory, ContainerPlan plan) {
+    ContainerOutput(StreamPump pump, Path directory, ContainerPlan plan, Forwarders forwarders) {
+        this.forwarders = forwarders;
         this.id = plan.id();
         this.pump = pump;
         var path = directory.resolve(plan.id() + "-json.log");
@@ -47,7 +47,7 @@ final class ContainerOutput {
     /// Starts reading the pipes, which must exist.
     void open(ProcessStreams streams) throws IOException {
         log.begin();
-        forwarding = LogForwarding.begin(plan, log);
+        forwarders.begin(plan, log);
         var opened = new ArrayList<Source>();
         opened.add(pump.read(Path.of(streams.output()), sink(LogStream.STDOUT)));
         if (!streams.error().isEmpty()) {
@@ -145,13 +145,11 @@ final class ContainerOutput {
         endTaps();
         log.close();
         log.stopCompressing();
-        try {
-            if (forwarding.isPresent()) {
-                boolean _ = forwarding.get().join(DRAIN_TIMEOUT);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+    }
+
+    /// Forwards what the previous daemon has not sent.
+    void resumeForwarding() {
+        forwarders.resume(plan, log);
     }
 
     void read(LogQuery query, LogReceiver receiver) throws IOException {

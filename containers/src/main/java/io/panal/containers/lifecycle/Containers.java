@@ -2,6 +2,8 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containerd.tasks.ListPidsRequest;
 import io.panal.containerd.tasks.ResizePtyRequest;
+import io.panal.containers.logs.Forwarders;
+import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
 import io.panal.containers.plan.Container;
@@ -88,6 +90,7 @@ public final class Containers implements AutoCloseable {
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
         var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::tell);
         agreement.recover(settings, records, creation, volumes);
+        lifecycle.keptLogs.start();
         health.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
         var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);
@@ -148,6 +151,14 @@ public final class Containers implements AutoCloseable {
     /// For the one thread that checks this host.
     public RuntimeWatch runtimeWatch() {
         return new RuntimeWatch(containerd, tracked);
+    }
+
+    public KeptLogs keptLogs() {
+        return lifecycle.keptLogs;
+    }
+
+    public Forwarders forwarders() {
+        return lifecycle.forwarders;
     }
 
     /// The name of a group of tasks that share a shim, for a new one in this stack and slot.
@@ -571,6 +582,8 @@ public final class Containers implements AutoCloseable {
         tracked.all().forEach(container -> container.life.close());
         health.close();
         pump.close();
+        lifecycle.keptLogs.close();
+        lifecycle.forwarders.close();
         teller.close();
         ControlGroups.removeEmpty(settings.cgroup());
     }

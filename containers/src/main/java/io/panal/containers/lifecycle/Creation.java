@@ -120,7 +120,8 @@ final class Creation {
         var plan = found.kept().plan();
         var directory = settings.directory(plan.id());
         Files.createDirectories(directory);
-        return new TrackedContainer(found, directory, new ContainerOutput(pump, directory, plan), lifecycle);
+        return new TrackedContainer(
+                found, directory, new ContainerOutput(pump, directory, plan, lifecycle.forwarders), lifecycle);
     }
 
     private RuntimeProcess process(ContainerPlan plan, ImageConfiguration.ImageProcess image, Accounts accounts)

@@ -1,6 +1,8 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containerd.snapshots.RemoveSnapshotRequest;
+import io.panal.containers.logs.Forwarders;
+import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
@@ -25,6 +27,9 @@ final class Lifecycle {
 
     /// The exit code of a process if no daemon saw its end, as in Docker.
     static final int UNSEEN = 255;
+
+    final Forwarders forwarders = new Forwarders();
+    final KeptLogs keptLogs;
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -55,6 +60,7 @@ final class Lifecycle {
         this.links = new LinkVariables(settings, records);
         this.tracked = tracked;
         this.tell = tell;
+        this.keptLogs = new KeptLogs(settings, forwarders);
     }
 
     void use(Supervisor next) {
@@ -185,6 +191,10 @@ final class Lifecycle {
     private void delete(TrackedContainer container) throws IOException {
         String id = container.id();
         supervisor.disconnect(container.view());
+        container.output.close();
+        if (!keptLogs.keep(container.view())) {
+            forwarders.drain(id);
+        }
         var leftovers = new Leftovers(settings);
         leftovers.mark(id);
         records.delete(id);
@@ -193,7 +203,6 @@ final class Lifecycle {
                 .setKey(id)
                 .build();
         Containerd.remove(() -> containerd.snapshots().remove(request));
-        container.output.close();
         volumes.leave(container.plan());
         leftovers.delete(id);
         // The runtime removes the control group with the task, but not if it was killed while it created the

@@ -62,6 +62,9 @@ final class Reconciliation implements ContainerdEvents.Heard {
                 LOG.log(Level.ERROR, "cannot adopt container id=" + container.id(), failed);
             }
         }
+        tracked.all().stream()
+                .filter(container -> !container.state().isRunning())
+                .forEach(container -> container.output.resumeForwarding());
         OrphanedShims.end(containerd.socket(), withTask);
     }
 

@@ -336,11 +336,36 @@ public final class LogFile implements Closeable {
             for (var file : stored) {
                 file.channel().close();
             }
-            for (var part : parts) {
-                part.channel().close();
-            }
+            close(parts);
             throw failed;
         }
+    }
+
+    static void close(List<Part> parts) throws IOException {
+        for (Part part : parts) {
+            part.channel().close();
+        }
+    }
+
+    /// The path of the current file.
+    Path path() {
+        return path;
+    }
+
+    /// Returns fewer bytes at the file's end.
+    static byte[] bytesAt(FileChannel file, long position, int length) throws IOException {
+        var bytes = ByteBuffer.allocate(Math.clamp(file.size() - position, 0, length));
+        while (bytes.hasRemaining() && file.read(bytes, position + bytes.position()) > 0) {}
+        return bytes.array();
+    }
+
+    /// The index of the next line end, or else the length.
+    static int lineEnd(byte[] bytes, int from) {
+        int at = from;
+        while (at < bytes.length && bytes[at] != '\n') {
+            at++;
+        }
+        return at;
     }
 
     /// After a crash, a file may be there in both forms. They have the same lines.

@@ -2,52 +2,150 @@ package io.panal.containers.logs;
 
 import io.panal.containers.forwarding.Receiver;
 import io.panal.containers.forwarding.Receivers;
+import io.panal.containers.logs.LogFile.Part;
 import io.panal.containers.plan.LogPlan;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.RandomAccessFile;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/// Forwards a container's lines to a receiver. It reads them from the log, so the container never waits, and the
-/// receiver gets all lines even if it is unavailable for a while.
-public final class LogForwarding {
+/// Forwards a container's lines to a receiver. It reads them from the log, so the container never waits, and it
+/// stores its position after each line, so the receiver gets all of them even if it or the daemon is away for a
+/// while.
+final class LogForwarding {
     private static final System.Logger LOG = System.getLogger(LogForwarding.class.getName());
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int PIECE_BYTES = 64 << 10;
+    private static final String ROTATED = "the log was rotated before they were sent";
 
-    /// How long to wait for an unavailable receiver after the container has ended.
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    final LogPlan.Forwarding plan;
+    final LogFile log;
 
-    private final LogPlan.Forwarding plan;
-    private final LogFile log;
-    private boolean isAway;
+    /// For how long the present line has been waiting.
+    volatile Optional<Stopwatch> waiting = Optional.empty();
+    volatile Optional<String> failure = Optional.empty();
+    volatile int localPort;
+    /// Whether lines have gone into a connection whose other end is silent.
+    volatile boolean isUnanswered;
+    /// Set it to end the work between two lines.
+    volatile boolean isStopped;
 
-    private LogForwarding(LogPlan.Forwarding plan, LogFile log) {
+    private final Consumer<String> skipped;
+    private final LogParser parser = new LogParser();
+
+    /// @param skipped receives the reason whenever lines are lost
+    LogForwarding(LogPlan.Forwarding plan, LogFile log, Consumer<String> skipped) {
         this.plan = plan;
         this.log = log;
+        this.skipped = skipped;
     }
 
-    /// Forwards the lines from now on, until the container ends.
-    ///
-    /// @return a thread that ends when all lines are sent; empty if the plan forwards none
-    public static Optional<Thread> begin(LogPlan plan, LogFile log) {
-        var now = new LogQuery(true, true, Optional.of(Instant.now()), Optional.empty(), -1, true);
-        return plan.forwarding()
-                .map(desired -> Thread.ofVirtual()
-                        .name("log " + desired.sender().id())
-                        .start(() -> new LogForwarding(desired, log).run(now)));
+    static Path positionOf(LogFile log) {
+        return log.path().resolveSibling(LogPosition.FILE);
     }
 
-    private void run(LogQuery query) {
-        try (Receiver receiver = Receivers.of(plan.driver(), plan.options(), plan.sender())) {
-            new LogReader(log, query, (stream, time, text) -> send(receiver, line(stream, time, text))).read();
-        } catch (IOException lost) {
-            LOG.log(
-                    Level.WARNING,
-                    () -> "stopped forwarding log lines id=%s driver=%s reason=%s"
-                            .formatted(plan.sender().id(), plan.driver(), lost.getMessage()));
+    /// An empty file may follow others that are not sent yet.
+    boolean isDone() throws IOException {
+        LogPosition end = LogPosition.endOf(log);
+        return !Files.exists(log.path()) || (end.offset() > 0 && end.equals(LogPosition.read(positionOf(log))));
+    }
+
+    /// Returns at the log's end.
+    void run() throws IOException, InterruptedException {
+        LogPosition stored = LogPosition.read(positionOf(log));
+        Optional<Part> part = first(stored);
+        // An interrupt would close a channel between a line and its position.
+        try (var position = new RandomAccessFile(positionOf(log).toFile(), "rw");
+                Receiver receiver = Receivers.of(plan.driver(), plan.options(), plan.sender())) {
+            long name = part.isEmpty() ? 0 : LogPosition.nameOf(part.get().channel());
+            long offset = part.isPresent() && name == stored.file()
+                    ? Math.min(stored.offset(), part.get().channel().size())
+                    : 0;
+            long seen = offset;
+            for (var next = log.next(part, seen); next.isPresent() && !isStopped; next = log.next(part, seen)) {
+                long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
+                if (step > 1) {
+                    skipped.accept(ROTATED);
+                }
+                if (step > 0) {
+                    LogFile.close(part.stream().toList());
+                    offset = 0;
+                }
+                part = next;
+                FileChannel file = next.get().channel();
+                seen = file.size();
+                name = offset == 0 ? LogPosition.nameOf(file) : name;
+                offset = send(new Range(file, name, offset, seen), receiver, position);
+            }
+        } finally {
+            LogFile.close(part.stream().toList());
+        }
+    }
+
+    /// The file that has a position, or else the oldest.
+    private Optional<Part> first(LogPosition stored) throws IOException {
+        List<Part> parts = log.parts();
+        try {
+            for (int i = 0; i < parts.size(); i++) {
+                if (stored.equals(LogPosition.BEGINNING)
+                        || LogPosition.nameOf(parts.get(i).channel()) == stored.file()) {
+                    return Optional.of(parts.remove(i));
+                }
+            }
+            if (parts.isEmpty()) {
+                return Optional.empty();
+            }
+            skipped.accept(ROTATED);
+            return Optional.of(parts.removeFirst());
+        } finally {
+            LogFile.close(parts);
+        }
+    }
+
+    private record Range(FileChannel file, long name, long start, long end) {}
+
+    /// @return the offset after the last whole line
+    private long send(Range range, Receiver receiver, RandomAccessFile position) throws IOException {
+        long offset = range.start();
+        for (int length = PIECE_BYTES; ; ) {
+            byte[] piece = LogFile.bytesAt(range.file(), offset, Math.clamp(range.end() - offset, 0, length));
+            int start = 0;
+            for (int end = LogFile.lineEnd(piece, 0); end < piece.length; end = LogFile.lineEnd(piece, start)) {
+                if (offset + start == 0) {
+                    store(new LogPosition(range.name(), 0), position);
+                }
+                parser.read(piece, start, end, (stream, time, text) -> deliver(receiver, line(stream, time, text)));
+                start = end + 1;
+                store(new LogPosition(range.name(), offset + start), position);
+            }
+            offset += start;
+            if (piece.length < length) {
+                return offset;
+            }
+            length = start == 0 ? 2 * length : PIECE_BYTES;
+        }
+    }
+
+    /// A full disk must not end the forwarding; the next daemon then repeats lines.
+    private static void store(LogPosition next, RandomAccessFile file) {
+        try {
+            file.seek(0);
+            file.write(next.bytes());
+        } catch (IOException full) {
+            LOG.log(Level.DEBUG, () -> "cannot store the position in a log reason=" + full);
         }
     }
 
@@ -57,37 +155,24 @@ public final class LogForwarding {
         return new Receiver.Line(stream == LogStream.STDERR, time, shown);
     }
 
-    private void send(Receiver receiver, Receiver.Line line) throws IOException {
-        Optional<Instant> end = Optional.empty();
-        while (true) {
+    private void deliver(Receiver receiver, Receiver.Line line) throws IOException {
+        waiting = Optional.of(Stopwatch.started());
+        while (!isStopped) {
             try {
                 receiver.take(line);
-                isAway = false;
+                localPort = receiver.localPort();
+                waiting = Optional.empty();
+                failure = Optional.empty();
                 return;
             } catch (IOException unreached) {
-                end = end.or(() -> log.isEnded() ? Optional.of(Instant.now().plus(TIMEOUT)) : Optional.empty());
-                if (end.filter(Instant.now()::isAfter).isPresent()) {
-                    throw unreached;
+                failure = Optional.of(Objects.toString(unreached.getMessage(), "Connection refused"));
+                if (isUnanswered) {
+                    isUnanswered = false;
+                    skipped.accept("its connection broke while they were on their way");
                 }
-                await(unreached);
+                Interrupts.runOrReturn(() -> Thread.sleep(RETRY_DELAY));
             }
         }
-    }
-
-    /// Waits before the next attempt. Logs only the first failure in a row.
-    private void await(IOException unreached) throws IOException {
-        if (!isAway) {
-            isAway = true;
-            LOG.log(
-                    Level.WARNING,
-                    () -> "cannot forward log lines, trying again id=%s driver=%s reason=%s"
-                            .formatted(plan.sender().id(), plan.driver(), unreached.getMessage()));
-        }
-        try {
-            Thread.sleep(PAUSE);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw unreached;
-        }
+        throw new InterruptedIOException("the forwarding was stopped");
     }
 }

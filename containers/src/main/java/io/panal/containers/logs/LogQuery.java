@@ -21,7 +21,16 @@ public record LogQuery(
         return new LogQuery(true, true, Optional.empty(), Optional.empty(), -1, true);
     }
 
-    boolean wants(LogStream stream) {
+    /// So many lines from the end of a log that has ended.
+    LogQuery last(long lines) {
+        return new LogQuery(stdout, stderr, since, until, lines, false);
+    }
+
+    boolean wants(LogStream stream, Instant time) {
+        return wants(stream) && !time.isBefore(since.orElse(Instant.MIN)) && time.isBefore(until.orElse(Instant.MAX));
+    }
+
+    private boolean wants(LogStream stream) {
         return switch (stream) {
             case STDOUT -> stdout;
             case STDERR -> stderr;

@@ -53,9 +53,7 @@ public final class LogReader {
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted while following a log");
         } finally {
-            for (var part : parts) {
-                part.channel().close();
-            }
+            LogFile.close(parts);
         }
     }
 
@@ -167,8 +165,7 @@ public final class LogReader {
         if (query.until().isPresent() && !time.isBefore(query.until().get())) {
             throw new Passed();
         }
-        boolean early = query.since().isPresent() && time.isBefore(query.since().get());
-        if (!early && query.wants(stream)) {
+        if (query.wants(stream, time)) {
             receiver.line(stream, time, text);
         }
     }

@@ -17,6 +17,9 @@ public interface LogReceiver {
     /// @param details the details, as from [io.panal.containers.plan.LogPlan#details]
     default void attributes(String details) throws IOException {}
 
+    /// The following attributes and lines are those of this removed task.
+    default void task(KeptTask task) throws IOException {}
+
     /// The next line may take a while: a receiver that collects lines passes them on now.
     default void pause() throws IOException {}
 }

@@ -3,6 +3,10 @@ package io.panal.containers.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.containers.forwarding.LogSource;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -66,6 +70,14 @@ public record LogPlan(
         }
         all.putAll(added);
         return details(all);
+    }
+
+    /// The attributes by which clients tell the lines of a service's tasks apart.
+    public static Map<String, String> origin(Id<Node> node, Id<Service> service, Id<Task> task) {
+        return Map.of(
+                "com.docker.swarm.node.id", node.value(),
+                "com.docker.swarm.service.id", service.value(),
+                "com.docker.swarm.task.id", task.value());
     }
 
     /// Returns attributes in the form of [#details()].

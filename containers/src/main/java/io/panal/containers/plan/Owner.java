@@ -44,6 +44,7 @@ public sealed interface Owner {
     /// @param ports the ports of this node that lead to it, with their assigned numbers
     /// @param networks the networks in which the leader gave it an address, ordered by name
     /// @param shim the group with which it shares a shim; empty if it has its own
+    /// @param stack its service's stack; empty for none, and if release 0.2.0 has created the container
     record OfTask(
             Id<Task> task,
             Id<Service> service,
@@ -51,7 +52,8 @@ public sealed interface Owner {
             Hooks hooks,
             List<Network> networks,
             String shim,
-            boolean isConfined)
+            boolean isConfined,
+            String stack)
             implements Owner {
         public OfTask {
             ports = List.copyOf(ports);

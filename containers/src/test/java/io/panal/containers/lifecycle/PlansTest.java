@@ -193,7 +193,8 @@ class PlansTest {
                                 ServiceExtensions.Hooks.NONE,
                                 List.of(new Owner.OfTask.Network("n1", "back", "10.0.1.7")),
                                 "shared",
-                                true),
+                                true,
+                                "shop"),
                         request.config(),
                         request.hostConfig(),
                         Map.of()));

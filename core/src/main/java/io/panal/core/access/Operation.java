@@ -65,6 +65,7 @@ public enum Operation {
     SERVICE_REMOVE("DELETE /services/{id}", Right.DEPLOY, Subject.SERVICE, Place.CLUSTER),
     SERVICE_NODES("GET /panal/services/{id}/nodes", Right.VIEW, Subject.SERVICE, Place.CLUSTER),
     SERVICE_LOGS("GET /services/{id}/logs", Right.VIEW, Subject.SERVICE, Place.HOST),
+    SERVICE_REMOVED_LOGS("GET /panal/removed-services/{name}/logs", Right.VIEW, Subject.NONE, Place.HOST),
     SERVICE_SCALING("GET /panal/services/{id}/scaling", Right.VIEW, Subject.SERVICE, Place.HOST),
     TASK_LIST("GET /tasks", Right.VIEW, Subject.TASK, Place.CLUSTER),
     TASK_INSPECT("GET /tasks/{id}", Right.VIEW, Subject.TASK, Place.CLUSTER),

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 /// @param role the node's role from now on
 /// @param trust the root certificates that the node should trust, and the issuer of its own certificate
 /// @param membership the leader's orders always have it
+/// @param logs empty from a leader of 0.2.0
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -28,7 +29,8 @@ public record Assignments(
         Duration heartbeat,
         Node.Role role,
         Trust trust,
-        Optional<Membership.Orders> membership) {
+        Optional<Membership.Orders> membership,
+        Optional<LogRetention> logs) {
     public Assignments {
         tasks = List.copyOf(tasks);
         volumes = List.copyOf(volumes);
@@ -38,7 +40,8 @@ public record Assignments(
     Assignments withFiles(UnaryOperator<String> change) {
         List<Assignment> changed =
                 tasks.stream().map(task -> task.withFiles(change)).toList();
-        return new Assignments(generation, changed, volumes, network, managers, heartbeat, role, trust, membership);
+        return new Assignments(
+                generation, changed, volumes, network, managers, heartbeat, role, trust, membership, logs);
     }
 
     /// @param roots PEM; empty for no change

@@ -199,6 +199,7 @@ public record OrderChanges(
                 orders.heartbeat(),
                 orders.role(),
                 orders.trust(),
-                orders.membership());
+                orders.membership(),
+                orders.logs());
     }
 }

@@ -37,6 +37,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Run the command that the message names. If you kill containerd, the daemon starts another one, and
         /// containers keep running.
+        ///
+        /// Or the [receiver of a log driver](services.md#log-drivers) has taken no line for 20 seconds, or
+        /// has missed lines in the last ten minutes. Start it, or correct its address.
         RUNTIME,
         /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
         /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with a full disk cannot vote.

@@ -34,6 +34,9 @@ public enum Cure {
             "only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"),
     FORWARD_PORTS(
             "forward %d/udp and %d/tcp of the gateway to it, and run there, with the token of its role: `docker swarm join --advertise-addr %s --token <token> <manager>:2377`. It stays the same node. Or put the hosts into one VPN"),
+    START_LOG_RECEIVER(
+            "start that receiver, or correct its address in the log options; the node then sends the lines that wait"),
+    MEND_LOG_RECEIVER("keep that receiver running, and fast enough; this warning ends after ten minutes"),
     FREE_PORT("stop the program that has that port"),
     FREE_AUDIT_DISK("free that disk before the daemon restarts; the lines wait in its memory"),
     REMOVE_CAUSE("remove that cause"),

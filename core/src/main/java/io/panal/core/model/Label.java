@@ -175,6 +175,13 @@ public interface Label {
     Setting<List<String>> ALLOW = label("allow", oneOf(TaskExtensions.SUBJECTS).list(), ADMIN, SWARM)
             .orElse("")
             .visible();
+    /// How long nodes keep [the logs of removed tasks](services.md#logs-of-removed-tasks); 0 keeps none.
+    /// `panal swarm update --log-keep` writes it.
+    Setting<Duration> LOG_KEEP =
+            label("log.keep", ValueType.AGE, ADMIN, SWARM).orElse("7d").visible();
+    /// How much of its disk each node uses for them. `panal swarm update --log-keep-size` writes it.
+    Setting<Long> LOG_KEEP_SIZE =
+            label("log.keep-size", ValueType.SIZE, ADMIN, SWARM).orElse("1g").visible();
     /// The ACME directory from which routes get their certificates.
     Setting<String> HTTPS_DIRECTORY =
             label("https.directory", RouteLabels.DIRECTORY, ADMIN, SWARM).orElse(HttpsSettings.LETS_ENCRYPT);

@@ -4,6 +4,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.schedule.Cron;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -35,6 +36,10 @@ public record ValueType<T>(String description, String example, String pattern, F
             .map(Double::valueOf);
     public static final ValueType<Duration> DURATION =
             of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
+    public static final ValueType<Duration> AGE =
+            of("a time such as 12h or 7d", "30d", "0|[0-9][0-9.smhd]*[smhd]", Durations::parseWithDays);
+    public static final ValueType<Long> SIZE =
+            of("a size such as 500m or 2g", "2g", "[0-9][0-9.]*[kmgtKMGT]?i?[bB]?", Sizes::parse);
     public static final ValueType<Duration> DELAY = of(
             "a time from 1s to 168h",
             "15m",

@@ -98,6 +98,7 @@ class AgentTest {
                         Duration.ofSeconds(5),
                         Node.Role.WORKER,
                         Assignments.Trust.UNSAID,
+                        Optional.empty(),
                         Optional.empty()));
     }
 

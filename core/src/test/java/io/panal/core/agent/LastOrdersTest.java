@@ -59,6 +59,7 @@ class LastOrdersTest {
                 Duration.ofSeconds(1 + chance.nextInt(3)),
                 chance.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
                 Assignments.Trust.UNSAID,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -161,6 +162,7 @@ class LastOrdersTest {
                 any.heartbeat(),
                 any.role(),
                 any.trust(),
+                Optional.empty(),
                 Optional.empty());
 
         Downward word = manager.told("session", orders);
@@ -215,6 +217,7 @@ class LastOrdersTest {
                 Duration.ofSeconds(5),
                 Node.Role.WORKER,
                 Assignments.Trust.UNSAID,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -273,6 +276,7 @@ class LastOrdersTest {
                     Duration.ofSeconds(5),
                     Node.Role.WORKER,
                     Assignments.Trust.UNSAID,
+                    Optional.empty(),
                     Optional.empty());
             kept = heard(manager.told("session", orders)).tasks();
         }

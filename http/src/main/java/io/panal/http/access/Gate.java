@@ -221,7 +221,10 @@ public final class Gate {
                                     : ""));
         }
         Operation.Subject subject = caller.operation().orElseThrow().subject();
+        // A removed task is not in the state, so its endpoint judges by the stack of its kept log.
+        boolean mayBeKept = subject == Operation.Subject.TASK && object.isEmpty() && asked.matches("[a-z0-9]{25}");
         if (subject != Operation.Subject.NONE
+                && !mayBeKept
                 && !asked.isEmpty()
                 && object.filter(visibility::sees).isEmpty()) {
             caller.isDenied = object.isPresent();

@@ -145,7 +145,7 @@ public final class Engine implements Handler, AutoCloseable {
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
         new MembershipCalls(parts.swarm(), new PreviousSwarmNetworks(shared.containers(), shared.networks()))
                 .routes(router);
-        new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
+        new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router, cluster);
         new UsageCalls(parts.swarm(), new SwarmUsage(parts.usages()), parts.health()).routes(router);
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);

@@ -54,7 +54,12 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         Map<String, Deadline> pauses = new HashMap<>();
         checks.put(
                 Kind.RUNTIME,
-                () -> Stream.concat(runtime.look().stream(), paused(pauses)).toList());
+                () -> Stream.of(
+                                runtime.look(),
+                                paused(pauses).toList(),
+                                containers.forwarders().conditions())
+                        .flatMap(List::stream)
+                        .toList());
         checks.put(
                 Kind.DISK,
                 () -> disk(

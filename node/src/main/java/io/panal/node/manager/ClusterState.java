@@ -1,6 +1,7 @@
 package io.panal.node.manager;
 
 import io.panal.consensus.log.ReplicatedState;
+import io.panal.containers.logs.LogHolders;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.model.Task;
@@ -40,6 +41,7 @@ public final class ClusterState implements ReplicatedState {
     private final List<InputStream> parts = new ArrayList<>();
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
     private final ChangeSignal advanced = new ChangeSignal();
+    private final LogHolders logHolders = new LogHolders();
     private volatile View view = View.EMPTY;
     private volatile Optional<Proposed> proposed = Optional.empty();
 
@@ -54,6 +56,10 @@ public final class ClusterState implements ReplicatedState {
 
     public View view() {
         return view;
+    }
+
+    public LogHolders logHolders() {
+        return logHolders;
     }
 
     /// @return unregisters the watcher
@@ -122,6 +128,7 @@ public final class ClusterState implements ReplicatedState {
         Release.mustRead(batch.needs());
         View before = view;
         View after = before.after(batch);
+        logHolders.applied(before, batch);
         advance(after);
         for (Watcher watcher : watchers) {
             watcher.applied(before, batch, after);
@@ -153,6 +160,7 @@ public final class ClusterState implements ReplicatedState {
         View before = view;
         View restored = read(from);
         parts.clear();
+        logHolders.restored(restored);
         advance(restored);
         for (Watcher watcher : watchers) {
             watcher.applied(before, new Batch(Instant.EPOCH, List.of()), restored);

@@ -2,8 +2,11 @@ package io.panal.node.swarm;
 
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.logs.KeptQuery;
+import io.panal.containers.logs.KeptTask;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
+import io.panal.containers.logs.LogSearch;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
@@ -18,13 +21,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// Reads tasks' logs, from this host or from the task's node.
 ///
 /// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is a pack:
 /// the byte 2, and then lines, each after its length (4).
-/// The reader first gets the byte 3 and the log's attributes, if it has any.
+/// The reader first gets the byte 3 and the log's attributes, if it has any. The byte 4 and its task precede a
+/// kept log.
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
@@ -33,6 +38,7 @@ public final class SwarmLogs implements TaskLogs {
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final byte PACK = 2;
     private static final byte ATTRIBUTES = 3;
+    private static final byte TASK = 4;
     private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
     private static final String NO_LINE = "the node sent something that is no line of a log";
     /// The last second of the year 9999.
@@ -44,7 +50,8 @@ public final class SwarmLogs implements TaskLogs {
 
     /// @param container id of the container whose log is read
     /// @param takesPacks always true; a node of 0.2.0 reads it
-    record Request(String container, LogQuery query, boolean takesPacks) {}
+    /// @param kept asks for kept logs instead; a node of 0.2.0 finds no container, and sends nothing
+    record Request(String container, LogQuery query, boolean takesPacks, Optional<KeptQuery> kept) {}
 
     public SwarmLogs(SwarmNode swarm, Containers containers) {
         this.swarm = swarm;
@@ -57,13 +64,22 @@ public final class SwarmLogs implements TaskLogs {
         if (container.isEmpty() || task.nodeId().isEmpty()) {
             return;
         }
-        Id<Node> node = task.nodeId().get();
+        ask(task.nodeId().get(), new Request(container.get(), query, true, Optional.empty()), receiver);
+    }
+
+    @Override
+    public Optional<LogSearch> kept() {
+        LogSearch.Link link =
+                (node, kept, receiver) -> ask(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
+        return swarm.manager().map(role -> new LogSearch(role.state().logHolders(), link));
+    }
+
+    private void ask(Id<Node> node, Request request, LogReceiver receiver) throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            read(containers, new Request(container.get(), query, true), receiver);
+            read(containers, request, receiver);
             return;
         }
-        byte[] request = Codec.BINARY.write(new Request(container.get(), query, true));
-        try (ByteStream stream = swarm.open(node, KIND, request)) {
+        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(request))) {
             for (Optional<byte[]> line = stream.receive(); line.isPresent(); line = stream.receive()) {
                 unpack(ByteBuffer.wrap(line.get()), receiver);
                 receiver.pause();
@@ -85,6 +101,10 @@ public final class SwarmLogs implements TaskLogs {
         if (container.isPresent()) {
             receiver.attributes(container.get().plan().host().log().details());
             containers.logs(request.container(), request.query(), receiver);
+        } else if (request.kept().isPresent()) {
+            containers.keptLogs().read(request.kept().get(), containers.list(), receiver);
+        } else {
+            containers.keptLogs().read(request.container(), request.query(), receiver);
         }
     }
 
@@ -92,6 +112,10 @@ public final class SwarmLogs implements TaskLogs {
         if (message.hasRemaining() && message.get(0) == ATTRIBUTES && message.remaining() <= LINE_BYTES_MAX) {
             receiver.attributes(
                     StandardCharsets.UTF_8.decode(message.position(1)).toString());
+            return;
+        }
+        if (message.hasRemaining() && message.get(0) == TASK && message.remaining() <= LINE_BYTES_MAX) {
+            receiver.task(NodeResponses.read(Arrays.copyOfRange(message.array(), 1, message.limit()), KeptTask.class));
             return;
         }
         if (!message.hasRemaining() || message.get(0) != PACK || message.remaining() > PACK_BYTES) {
@@ -176,6 +200,14 @@ public final class SwarmLogs implements TaskLogs {
                 pack.write(PACK);
             }
             pack.writeBytes(counted);
+        }
+
+        @Override
+        public void task(KeptTask task) throws IOException {
+            pause();
+            pack.write(TASK);
+            pack.writeBytes(Codec.BINARY.write(task));
+            pause();
         }
 
         /// Attributes that are longer than any line may be are left out, so that the lines still arrive.

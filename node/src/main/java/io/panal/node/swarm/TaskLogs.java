@@ -2,8 +2,10 @@ package io.panal.node.swarm;
 
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
+import io.panal.containers.logs.LogSearch;
 import io.panal.core.model.Task;
 import java.io.IOException;
+import java.util.Optional;
 
 /// Reads tasks' logs, on whichever node they run.
 public interface TaskLogs {
@@ -13,4 +15,9 @@ public interface TaskLogs {
     ///
     /// @throws IOException if the node cannot be reached, or if the receiver fails
     void read(Task task, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException;
+
+    /// Finds the logs of removed tasks; empty unless this node is a manager.
+    default Optional<LogSearch> kept() {
+        return Optional.empty();
+    }
 }

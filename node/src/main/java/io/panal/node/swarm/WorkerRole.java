@@ -222,6 +222,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         attachments.ordered(assignments.network());
         work.volumes().ordered(assignments.volumes());
         work.load().ordered(assignments);
+        work.keptLogs().limit(assignments.logs());
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
                 contact.ordered(manager, assignments);

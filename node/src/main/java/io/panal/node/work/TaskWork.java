@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
@@ -119,6 +120,10 @@ public final class TaskWork implements AutoCloseable {
         return load;
     }
 
+    public KeptLogs keptLogs() {
+        return containers.keptLogs();
+    }
+
     /// The part that follows the orders about volumes. It ends with this one.
     public VolumeKeeper volumes() {
         return volumes;
@@ -152,7 +157,7 @@ public final class TaskWork implements AutoCloseable {
                 .forEach(each -> healthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
     }
 
-    /// Removes the containers of all tasks, running or not, with their anonymous volumes.
+    /// Removes the containers of all tasks, running or not, with their anonymous volumes and their logs.
     ///
     /// @throws IOException the last failure, after trying to remove all the others
     public static void removeAll(Containers containers) throws IOException {
@@ -166,6 +171,7 @@ public final class TaskWork implements AutoCloseable {
                 }
             }
         }
+        containers.keptLogs().clear();
         if (refused.isPresent()) {
             throw refused.get();
         }
@@ -345,7 +351,8 @@ public final class TaskWork implements AutoCloseable {
                 order.mayShareShim()
                         ? containers.sharedShim(Stacks.of(order.service().labels()), order.slot())
                         : "",
-                order.service().isConfined());
+                order.service().isConfined(),
+                Stacks.of(order.service().labels()));
         var created = creation.create(
                 request,
                 new ContainerCreation.Prepared(

@@ -130,7 +130,8 @@ final class AgentSession {
                 desired.heartbeat(),
                 desired.role(),
                 desired.trust(),
-                desired.membership());
+                desired.membership(),
+                desired.logs());
         if (!isSameNetwork) {
             await(next.generation());
         }
@@ -156,6 +157,7 @@ final class AgentSession {
                 && one.managers().equals(other.managers())
                 && one.heartbeat().equals(other.heartbeat())
                 && one.membership().equals(other.membership())
+                && one.logs().equals(other.logs())
                 && one.trust().equals(other.trust());
     }
 }

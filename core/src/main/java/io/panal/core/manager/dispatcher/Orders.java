@@ -2,6 +2,7 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
+import io.panal.core.agent.LogRetention;
 import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
@@ -81,7 +82,10 @@ final class Orders {
                 Optional.of(new Membership.Orders(
                         node.membership().phase(),
                         common.generation(),
-                        node.membership().dismissed())));
+                        node.membership().dismissed())),
+                common.view()
+                        .cluster()
+                        .map(cluster -> LogRetention.of(cluster.spec().labels())));
     }
 
     private static Assignments.Trust trust(Cluster.Authority authority) {

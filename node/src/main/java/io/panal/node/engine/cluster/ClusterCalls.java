@@ -59,6 +59,7 @@ public final class ClusterCalls {
     public void routes(Router router) {
         Stream.of(Operation.values())
                 .filter(operation -> operation.place() == Operation.Place.CLUSTER)
+                .filter(operation -> !router.routes().contains(operation.method() + " " + operation.pattern()))
                 .forEach(operation -> router.on(operation.method(), operation.pattern(), this::respond));
     }
 

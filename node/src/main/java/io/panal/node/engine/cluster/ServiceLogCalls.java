@@ -1,17 +1,25 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.containers.logs.KeptTask;
+import io.panal.containers.logs.LogHolders;
+import io.panal.containers.logs.LogSearch;
+import io.panal.containers.logs.LogSearch.Holder;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.LogPlan;
+import io.panal.core.access.Operation;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Standing;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.ClientGoneException;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.http.access.Caller;
+import io.panal.kernel.system.Interrupts;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.swarm.Swarm;
@@ -26,31 +34,73 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// `/services/X/logs` and `/tasks/X/logs`: the logs of many tasks in one stream.
 public final class ServiceLogCalls {
     private static final Logger LOG = System.getLogger(ServiceLogCalls.class.getName());
     private static final String INCOMPLETE =
             "Error grabbing logs: rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the following reasons: ";
+    private static final String UNAVAILABLE = "node %s is not available";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final Swarm swarm;
     private final TaskLogs logs;
+
+    private record Sources(View view, List<Holder> holders, Function<View, Collection<Task>> tasks) {}
 
     public ServiceLogCalls(Swarm swarm, TaskLogs logs) {
         this.swarm = swarm;
         this.logs = logs;
     }
 
-    public void routes(Router router) {
+    public void routes(Router router, ClusterCalls cluster) {
         router.on("GET", "/services/{id}/logs", this::service).on("GET", "/tasks/{id}/logs", this::task);
+        router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::removed);
+        router.on("GET", Operation.TASK_INSPECT.pattern(), call -> {
+            Optional<LogHolders.Shown> kept = keptTask(call);
+            if (kept.isPresent()) {
+                call.exchange()
+                        .respondJson(200, kept.get().task().json(kept.get().node()));
+            } else {
+                cluster.respond(call);
+            }
+        });
+    }
+
+    private Optional<LogHolders.Shown> keptTask(Call call) {
+        View view = swarm.copy().orElse(View.EMPTY);
+        return logs.kept()
+                .flatMap(search -> search.holders().shown(call.name("id"), view))
+                .filter(shown -> visible(view).test(shown.task()));
+    }
+
+    private static Predicate<KeptTask> visible(View view) {
+        Optional<User> user = Caller.current().limited();
+        return task -> user.isEmpty() || user.get().rights().views(task.stackIn(view));
+    }
+
+    private LogSearch search() throws HttpRefusal {
+        return logs.kept().orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
+    }
+
+    private void removed(Call call) throws IOException, InterruptedException {
+        View view = view();
+        List<Holder> holders = search().ofRemoved(call.name("name"), view, visible(view));
+        if (holders.isEmpty()) {
+            throw new HttpRefusal(404, "no node that answers keeps logs of a removed service " + call.name("name"));
+        }
+        stream(call, false, new Sources(view, holders, _ -> List.of()));
     }
 
     private void service(Call call) throws IOException, InterruptedException {
@@ -61,14 +111,25 @@ public final class ServiceLogCalls {
                 .containerSpec()
                 .filter(spec -> spec.tty())
                 .isPresent();
-        stream(call, terminal, now -> now.tasksOf(service.id()));
+        stream(call, terminal, new Sources(view, search().of(service.id(), view), now -> now.tasksOf(service.id())));
     }
 
     private void task(Call call) throws IOException, InterruptedException {
         View view = view();
+        Optional<LogHolders.Shown> kept = keptTask(call);
+        if (kept.isPresent()) {
+            stream(call, false, new Sources(view, List.of(kept.get().holder()), _ -> List.of()));
+            return;
+        }
         Task task = Lookup.task(view, call.name("id"));
         boolean terminal = view.containerOf(task).filter(spec -> spec.tty()).isPresent();
-        stream(call, terminal, now -> now.tasks().find(task.id()).stream().toList());
+        stream(
+                call,
+                terminal,
+                new Sources(
+                        view,
+                        List.of(),
+                        now -> now.tasks().find(task.id()).stream().toList()));
     }
 
     private View view() throws IOException {
@@ -89,8 +150,7 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void stream(Call call, boolean terminal, Function<View, Collection<Task>> requested)
-            throws IOException, InterruptedException {
+    private void stream(Call call, boolean terminal, Sources requested) throws IOException, InterruptedException {
         refuseTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
@@ -99,21 +159,51 @@ public final class ServiceLogCalls {
         }
     }
 
-    private void follow(LogFrames frames, LogOptions options, Function<View, Collection<Task>> requested)
+    private void follow(LogFrames frames, LogOptions options, Sources requested)
             throws IOException, InterruptedException {
         Set<Id<Task>> started = new HashSet<>();
         // By node, so that each unreachable node is reported once.
         Map<String, String> missing = new ConcurrentSkipListMap<>();
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
+            View view = requested.view();
+            Predicate<KeptTask> isVisible = visible(view);
+            var older = new CountDownLatch(requested.holders().size());
+            for (Holder holder : requested.holders()) {
+                readers.execute(() -> Interrupts.runOrReturn(() -> {
+                    try {
+                        search().read(
+                                        holder,
+                                        options.query(),
+                                        requested.view(),
+                                        task -> isVisible.test(task)
+                                                ? Optional.of(frames.lines(
+                                                        options,
+                                                        LogPlan.origin(holder.node(), task.service(), task.id())))
+                                                : Optional.empty());
+                        frames.flush();
+                    } catch (IOException failure) {
+                        LOG.log(
+                                Level.INFO,
+                                () -> "kept logs not read node=%s reason=%s".formatted(holder.node(), failure));
+                        if (!options.query().follow()) {
+                            missing.put(holder.node().value(), UNAVAILABLE.formatted(holder.node()));
+                        }
+                    }
+                    older.countDown();
+                }));
+            }
+            // Old lines come first, unless a node is slow.
+            boolean _ = older.await(1, TimeUnit.SECONDS);
             do {
-                for (Task task : requested.apply(swarm.view())) {
+                for (Task task : requested.tasks().apply(view)) {
                     if (task.nodeId().isPresent() && hasContainer(task) && started.add(task.id())) {
                         readers.execute(() -> read(task, frames, options, missing));
                     }
                 }
                 if (options.query().follow()) {
                     Thread.sleep(POLL_INTERVAL);
+                    view = swarm.view();
                 }
             } while (options.query().follow());
             readers.shutdown();
@@ -144,10 +234,7 @@ public final class ServiceLogCalls {
     ///
     /// @param missing receives the reason, by the task's node
     private void read(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
-        Map<String, String> attributes = Map.of(
-                "com.docker.swarm.node.id", task.nodeId().orElseThrow().value(),
-                "com.docker.swarm.service.id", task.serviceId().value(),
-                "com.docker.swarm.task.id", task.id().value());
+        Map<String, String> attributes = LogPlan.origin(task.nodeId().orElseThrow(), task.serviceId(), task.id());
         try {
             logs.read(task, options.query(), frames.lines(options, attributes));
             frames.flush();
@@ -156,7 +243,7 @@ public final class ServiceLogCalls {
         } catch (IOException | RuntimeException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());
-            String reason = "node %s is not available".formatted(node);
+            String reason = UNAVAILABLE.formatted(node);
             if (missing.put(node, reason) == null && options.query().follow()) {
                 var line = StandardCharsets.UTF_8.encode(reason + "\n");
                 send(frames, options.shown(Instant.now(), LogPlan.details(attributes), line));

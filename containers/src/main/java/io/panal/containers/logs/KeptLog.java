@@ -1,0 +1,172 @@
+package io.panal.containers.logs;
+
+import io.panal.containers.plan.LogPlan;
+import io.panal.core.agent.LogRetention;
+import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/// The directory with the log of one removed task. It has its container's id as name, and counts once it has its
+/// record. At first it has links to the container's files, later [one packed file][PackedLogs].
+final class KeptLog implements LogRetention.Log {
+    private static final String RECORD = "task.json";
+    private static final String PACKED = "log.zip";
+    private static final int BLOCK_BYTES = 4096;
+    /// Nobody appends to a kept log.
+    private static final LogLines UNUSED = new LogLines();
+
+    record Description(KeptTask task, LogPlan plan, Instant removedAt) {}
+
+    private final Path directory;
+    private final KeptTask task;
+    private final Instant removedAt;
+    private final ReentrantReadWriteLock plainFiles = new ReentrantReadWriteLock();
+    private volatile long bytes;
+    private volatile boolean isSettled;
+
+    KeptLog(Path directory, Description description) {
+        this.directory = directory;
+        this.task = description.task();
+        this.removedAt = description.removedAt();
+    }
+
+    /// The files of a log in the directory of its container, or in a kept one.
+    static List<Path> filesIn(Path directory) throws IOException {
+        String name = directory.getFileName() + "-json.log";
+        return Directories.listIfPresent(directory).stream()
+                .filter(file -> file.getFileName().toString().startsWith(name) || file.endsWith(LogPosition.FILE))
+                .toList();
+    }
+
+    static void create(Path directory, Description description, List<Path> files) throws IOException {
+        FileTrees.delete(directory);
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        for (Path file : files) {
+            try {
+                Files.createLink(directory.resolve(file.getFileName()), file);
+            } catch (FileSystemException _) {
+                // The containers' directory may be a mount of its own.
+                Files.copy(file, directory.resolve(file.getFileName()));
+            }
+        }
+        Files.write(directory.resolve(RECORD), Codec.JSON.write(description));
+    }
+
+    /// A plan's attributes may be large, so it is read for each use.
+    ///
+    /// @return empty if the directory is unfinished or deleted
+    static Optional<Description> describe(Path directory) throws IOException {
+        try {
+            byte[] json = Files.readAllBytes(directory.resolve(RECORD));
+            return json.length == 0 ? Optional.empty() : Optional.of(Codec.JSON.read(json, Description.class));
+        } catch (NoSuchFileException | Codec.Malformed _) {
+            return Optional.empty();
+        }
+    }
+
+    static LogFile file(Path directory, LogPlan plan) {
+        return new LogFile(directory.resolve(directory.getFileName() + "-json.log"), plan, UNUSED);
+    }
+
+    String container() {
+        return directory.getFileName().toString();
+    }
+
+    KeptTask task() {
+        return task;
+    }
+
+    @Override
+    public String stack() {
+        return task.stack();
+    }
+
+    @Override
+    public Instant removedAt() {
+        return removedAt;
+    }
+
+    /// 0 before [#measure], so that a log pushes no others out before it is packed.
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    void measure() throws IOException {
+        long blocks = 1;
+        for (Path file : Directories.listIfPresent(directory)) {
+            blocks += Math.ceilDiv(file.toFile().length(), BLOCK_BYTES);
+        }
+        bytes = blocks * BLOCK_BYTES;
+    }
+
+    /// Whether [#pack] has nothing left to do.
+    boolean isSettled() {
+        return isSettled;
+    }
+
+    boolean isPacked() {
+        return Files.exists(directory.resolve(PACKED));
+    }
+
+    /// The plain files stay while somebody reads them, and if they fit into one block anyway.
+    void pack(long bytesMax) throws IOException {
+        List<Path> plain = filesIn(directory);
+        if (!isPacked()) {
+            Optional<Description> description = describe(directory);
+            if (description.isEmpty()
+                    || plain.stream().mapToLong(file -> file.toFile().length()).sum() <= BLOCK_BYTES) {
+                isSettled = true;
+                return;
+            }
+            Path partial = directory.resolve("packing.tmp");
+            try {
+                PackedLogs.write(file(directory, description.get().plan()), partial, bytesMax);
+                DurableFile.rename(partial, directory.resolve(PACKED));
+            } finally {
+                Files.deleteIfExists(partial);
+            }
+        }
+        if (plainFiles.writeLock().tryLock()) {
+            // Later readers find the packed file.
+            plainFiles.writeLock().unlock();
+            for (Path file : plain) {
+                Files.deleteIfExists(file);
+            }
+            isSettled = true;
+        }
+    }
+
+    void read(LogQuery query, LogReceiver receiver) throws IOException {
+        Optional<LogPlan> plan = describe(directory).map(Description::plan);
+        if (plan.isEmpty()) {
+            return;
+        }
+        receiver.attributes(plan.get().details());
+        try (var _ = Held.lock(plainFiles.readLock())) {
+            if (isPacked()) {
+                PackedLogs.read(directory.resolve(PACKED), query, receiver);
+            } else {
+                new LogReader(file(directory, plan.get()), query, receiver).read();
+            }
+        }
+    }
+
+    void delete() throws IOException {
+        Files.deleteIfExists(directory.resolve(RECORD));
+        FileTrees.delete(directory);
+    }
+}

@@ -1,0 +1,294 @@
+package io.panal.containers.logs;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.LogPlan;
+import io.panal.core.agent.LogRetention;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.Held;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The logs of this host's removed tasks. A removal only links files; one thread packs and deletes them later.
+public final class KeptLogs implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(KeptLogs.class.getName());
+    private static final Duration TIDY_INTERVAL = Duration.ofSeconds(15);
+    /// Tasks often go in groups, which packing must not slow down.
+    private static final Duration TIDY_DELAY = Duration.ofSeconds(2);
+    /// A disk is full with less than this, if that is also less than a twentieth of it.
+    private static final long FREE_BYTES_MIN = 1 << 30;
+    private static final long FREE_INODES_MIN = 1000;
+
+    private final Path root;
+    private final ContainersSettings settings;
+    private final Forwarders forwarders;
+    private final Map<String, KeptLog> logs = new ConcurrentHashMap<>();
+    private final CountDownLatch loaded = new CountDownLatch(1);
+    private final ReentrantLock adding = new ReentrantLock();
+    private final Semaphore changed = new Semaphore(0);
+    private final Thread thread = LastingThreads.platform("kept-logs").unstarted(this::run);
+    /// Empty until the leader has spoken: the default might delete what an administrator wants to keep.
+    private volatile Optional<LogRetention> retention = Optional.empty();
+
+    public KeptLogs(ContainersSettings settings, Forwarders forwarders) {
+        this.root = settings.data().resolve("kept-logs");
+        this.settings = settings;
+        this.forwarders = forwarders;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /// @param ordered empty to go on as before
+    public void limit(Optional<LogRetention> ordered) {
+        Optional<LogRetention> next = Optional.of(ordered.orElse(retention.orElse(LogRetention.DEFAULT)));
+        if (!next.equals(retention)) {
+            retention = next;
+            changed.release();
+        }
+    }
+
+    /// Keeps the closed log of a container if it is a task's. Safe to repeat. Never fails, because a removal
+    /// must work on a full disk.
+    ///
+    /// @return whether it is kept
+    public boolean keep(Container container) {
+        Optional<KeptTask> task = KeptTask.of(container);
+        if (task.isEmpty()) {
+            return false;
+        }
+        Path directory = root.resolve(container.id());
+        try (var _ = Held.lock(adding)) {
+            List<Path> files = KeptLog.filesIn(settings.directory(container.id()));
+            if (!logs.containsKey(container.id())
+                    && files.stream().anyMatch(file -> !file.endsWith(LogPosition.FILE))) {
+                var description = new KeptLog.Description(
+                        task.get(), container.plan().host().log(), Instant.now());
+                KeptLog.create(directory, description, files);
+                add(directory, description);
+            }
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, () -> "cannot keep a task's log id=%s reason=%s".formatted(container.id(), failed));
+            attempt(() -> FileTrees.delete(directory));
+        }
+        changed.release();
+        return logs.containsKey(container.id());
+    }
+
+    private void add(Path directory, KeptLog.Description description) {
+        var log = new KeptLog(directory, description);
+        if (description.plan().forwarding().isPresent() && !log.isPacked()) {
+            forwarders.resume(description.plan(), KeptLog.file(directory, description.plan()));
+        }
+        logs.put(log.container(), log);
+    }
+
+    /// Reads the kept log of a container, if there is one.
+    public void read(String container, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException {
+        loaded.await();
+        KeptLog log = logs.get(container);
+        if (log != null) {
+            log.read(query, receiver);
+        }
+    }
+
+    /// Reads the selected logs, the oldest first, each after its task.
+    ///
+    /// @param present this host's containers: the swarm forgets a task before its container is removed
+    public void read(KeptQuery query, List<Container> present, LogReceiver receiver)
+            throws IOException, InterruptedException {
+        loaded.await();
+        Set<Id<Task>> except = new HashSet<>(query.except());
+        Predicate<KeptTask> isSelected = task -> query.selects(task) && !except.contains(task.id());
+        if (query.lines().isEmpty()) {
+            Map<List<String>, KeptTask> examples = new HashMap<>();
+            Stream.concat(
+                            present.stream().flatMap(container -> KeptTask.of(container).stream()),
+                            logs.values().stream().map(KeptLog::task))
+                    .filter(isSelected)
+                    .forEach(task -> examples.put(List.of(task.service().value(), task.stack()), task));
+            for (KeptTask task : examples.values()) {
+                receiver.task(task);
+            }
+            return;
+        }
+        LogQuery lines = query.lines().get();
+        Map<String, Source> sources = new HashMap<>();
+        for (Container container : present) {
+            // A follower gets a task that has just begun from its manager's next look.
+            if (lines.follow() && !(container.state() instanceof ContainerState.Exited)) {
+                continue;
+            }
+            KeptTask.of(container)
+                    .filter(isSelected)
+                    .ifPresent(task -> sources.put(
+                            container.id(), new Source(task, (part, into) -> readPresent(container, part, into))));
+        }
+        var newest = new PriorityQueue<Source>(
+                Comparator.comparing((Source source) -> source.task().endedAt()).reversed());
+        newest.addAll(sources.values());
+        for (KeptLog log : logs.values()) {
+            if (isSelected.test(log.task())
+                    && !log.removedAt().isBefore(lines.since().orElse(Instant.MIN))
+                    && (sources.isEmpty() || !sources.containsKey(log.container()))) {
+                newest.add(new Source(log.task(), log::read));
+            }
+        }
+        send(newest, lines, receiver);
+    }
+
+    private interface Reading {
+        void read(LogQuery query, LogReceiver receiver) throws IOException;
+    }
+
+    private record Source(KeptTask task, Reading reading) {}
+
+    private void readPresent(Container container, LogQuery query, LogReceiver receiver) throws IOException {
+        KeptLog meanwhile = logs.get(container.id());
+        if (meanwhile != null) {
+            meanwhile.read(query, receiver);
+            return;
+        }
+        LogPlan plan = container.plan().host().log();
+        receiver.attributes(plan.details());
+        new LogReader(KeptLog.file(settings.directory(container.id()), plan), query, receiver).read();
+    }
+
+    private static void send(PriorityQueue<Source> newest, LogQuery query, LogReceiver receiver) throws IOException {
+        List<Map.Entry<Source, Long>> tails = new ArrayList<>();
+        var missing = new AtomicLong(query.tail());
+        while (missing.get() != 0 && !newest.isEmpty()) {
+            Source source = newest.remove();
+            tails.add(Map.entry(source, missing.get()));
+            if (missing.get() > 0 && !newest.isEmpty()) {
+                source.reading()
+                        .read(
+                                LogQuery.all().last(missing.get()),
+                                (_, _, _) -> missing.set(Math.max(0, missing.get() - 1)));
+            }
+        }
+        for (Map.Entry<Source, Long> tail : tails.reversed()) {
+            receiver.task(tail.getKey().task());
+            tail.getKey().reading().read(query.last(tail.getValue()), receiver);
+        }
+    }
+
+    /// Deletes all logs, so that the next swarm of this host cannot read them.
+    public void clear() throws IOException {
+        try (var _ = Held.lock(adding)) {
+            logs.values().forEach(this::delete);
+            FileTrees.delete(root);
+        }
+    }
+
+    private void run() {
+        attempt(() -> Directories.listIfPresent(root).forEach(directory -> attempt(() -> load(directory))));
+        loaded.countDown();
+        try {
+            while (true) {
+                if (logs.isEmpty()) {
+                    changed.acquire();
+                } else {
+                    boolean _ = changed.tryAcquire(TIDY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+                }
+                Thread.sleep(TIDY_DELAY);
+                changed.drainPermits();
+                attempt(this::tidy);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void load(Path directory) throws IOException {
+        try (var _ = Held.lock(adding)) {
+            Optional<KeptLog.Description> description = KeptLog.describe(directory);
+            if (description.isEmpty()) {
+                FileTrees.delete(directory);
+            } else if (!logs.containsKey(directory.getFileName().toString())) {
+                add(directory, description.get());
+            }
+        }
+    }
+
+    /// Packs for a limited time, so that the limits also hold while logs arrive faster than that.
+    private void tidy() throws IOException {
+        Optional<LogRetention> known = retention;
+        boolean mayPack = known.isPresent() && lackingBytes() == 0;
+        LogRetention limits = known.orElse(new LogRetention(ChronoUnit.FOREVER.getDuration(), 1L << 60));
+        Deadline end = Deadline.after(TIDY_INTERVAL);
+        List<KeptLog> all = List.copyOf(logs.values());
+        for (KeptLog log : all) {
+            if (!log.isSettled() && !Thread.currentThread().isInterrupted()) {
+                if (mayPack && !end.isOver() && !forwarders.isForwarding(log.container())) {
+                    attempt(() -> log.pack(limits.bytes() / 2));
+                }
+                log.measure();
+            }
+        }
+        if (!Thread.currentThread().isInterrupted()) {
+            limits.surplus(all, lackingBytes(), Instant.now()).forEach(this::delete);
+        }
+    }
+
+    /// A lack of inodes counts as a block each.
+    private long lackingBytes() throws IOException {
+        DiskSpace disk = DiskSpace.of(settings.data());
+        long inodes = Math.min(FREE_INODES_MIN, disk.inodes() / 20) - disk.freeInodes();
+        return Math.max(Math.max(0, inodes) << 12, Math.min(FREE_BYTES_MIN, disk.bytes() / 20) - disk.freeBytes());
+    }
+
+    private void delete(KeptLog log) {
+        logs.remove(log.container());
+        forwarders.abandon(log.container());
+        attempt(log::delete);
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /// One log's failure must not keep the others from being deleted.
+    private static void attempt(Step step) {
+        try {
+            step.run();
+        } catch (IOException | UncheckedIOException failed) {
+            LOG.log(Level.WARNING, () -> "cannot tidy a kept log reason=" + failed);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

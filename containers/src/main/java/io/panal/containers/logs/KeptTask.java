@@ -1,0 +1,85 @@
+package io.panal.containers.logs;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.core.access.Stacks;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// What stays known of a task while its log is kept. It may come from a hostile node.
+///
+/// @param slot 0 if it had none
+public record KeptTask(
+        Id<Task> id, Id<Service> service, String serviceName, String stack, int slot, Instant endedAt, int exitCode) {
+    private static final Pattern ID = Pattern.compile("[\\w-]{1,64}");
+    private static final int NAME_CHARACTERS_MAX = 256;
+
+    public KeptTask {
+        Objects.requireNonNull(endedAt);
+        if (!ID.matcher(id.value()).matches() || !ID.matcher(service.value()).matches()) {
+            throw new IllegalArgumentException("the id of a kept task or of its service is malformed");
+        }
+        serviceName = serviceName.length() > NAME_CHARACTERS_MAX ? "" : serviceName;
+        stack = stack.length() > NAME_CHARACTERS_MAX ? "" : stack;
+    }
+
+    /// Empty unless the container belongs to a task.
+    static Optional<KeptTask> of(Container container) {
+        Map<String, String> labels = container.plan().labels();
+        Optional<ContainerState.Exited> end =
+                container.state() instanceof ContainerState.Exited exited ? Optional.of(exited) : Optional.empty();
+        return container
+                .plan()
+                .origin()
+                .task()
+                .map(owner -> new KeptTask(
+                        owner.task(),
+                        owner.service(),
+                        labels.getOrDefault("com.docker.swarm.service.name", ""),
+                        owner.stack(),
+                        slotIn(labels.getOrDefault("com.docker.swarm.task.name", "")),
+                        end.map(ContainerState.Exited::finishedAt).orElseGet(Instant::now),
+                        end.map(ContainerState.Exited::code).orElse(0)));
+    }
+
+    private static int slotIn(String name) {
+        String[] parts = name.split("\\.", -1);
+        return parts.length == 3 && parts[1].matches("[0-9]{1,9}") ? Integer.parseInt(parts[1]) : 0;
+    }
+
+    /// The stack whose viewers may read its log. An administrator may have moved its service to another.
+    public String stackIn(View view) {
+        return view.services()
+                .find(service)
+                .map(found -> Stacks.of(found, view))
+                .orElse(stack);
+    }
+
+    /// The part of a task's JSON that is still known.
+    public byte[] json(Id<Node> node) {
+        return Codec.JSON.write(Map.of(
+                "ID", id,
+                "ServiceID", service,
+                "NodeID", node,
+                "Slot", slot,
+                "Spec", Map.of("ContainerSpec", Map.of()),
+                "DesiredState", "remove",
+                "Status",
+                        Map.of(
+                                "State",
+                                "remove",
+                                "Timestamp",
+                                endedAt,
+                                "ContainerStatus",
+                                Map.of("ExitCode", exitCode))));
+    }
+}

@@ -1,0 +1,45 @@
+package io.panal.containers.logs;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.zip.CRC32;
+
+/// How far a log has been forwarded. Rotation renames files and clocks go back, so a file is known by its first
+/// line, which has a time in nanoseconds.
+///
+/// @param file a checksum of that line; 0 for the log's beginning
+record LogPosition(long file, long offset) {
+    static final String FILE = "forwarded";
+    static final LogPosition BEGINNING = new LogPosition(0, 0);
+
+    private static final int FIRST_LINE_BYTES_MAX = 128 << 10;
+
+    static long nameOf(FileChannel file) throws IOException {
+        byte[] head = LogFile.bytesAt(file, 0, FIRST_LINE_BYTES_MAX);
+        var sum = new CRC32();
+        sum.update(head, 0, LogFile.lineEnd(head, 0));
+        return sum.getValue();
+    }
+
+    static LogPosition endOf(LogFile log) throws IOException {
+        try (var file = FileChannel.open(log.path())) {
+            return new LogPosition(nameOf(file), file.size());
+        } catch (NoSuchFileException _) {
+            return BEGINNING;
+        }
+    }
+
+    /// After a power cut, the file may be empty.
+    static LogPosition read(Path path) throws IOException {
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        return bytes.remaining() < 2 * Long.BYTES ? BEGINNING : new LogPosition(bytes.getLong(), bytes.getLong());
+    }
+
+    byte[] bytes() {
+        return ByteBuffer.allocate(2 * Long.BYTES).putLong(file).putLong(offset).array();
+    }
+}

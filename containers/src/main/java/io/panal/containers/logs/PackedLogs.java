@@ -1,0 +1,98 @@
+package io.panal.containers.logs;
+
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/// A log that has ended, as a zip file of small pieces of whole lines. The newest piece comes first and is called
+/// `0`, so the last lines cost the same however long the log is.
+final class PackedLogs {
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private PackedLogs() {}
+
+    /// Returns when the file is on the disk.
+    ///
+    /// @param bytesMax older pieces are left out once the file has this size
+    static void write(LogFile log, Path target, long bytesMax) throws IOException {
+        List<LogFile.Part> parts = log.parts();
+        try (var file = new FileOutputStream(target.toFile());
+                var zip = new ZipOutputStream(new BufferedOutputStream(file, PIECE_BYTES))) {
+            zip.setLevel(Deflater.BEST_SPEED);
+            int number = 0;
+            for (LogFile.Part part : parts.reversed()) {
+                long end = part.channel().size();
+                while (end > 0 && file.getChannel().position() <= bytesMax) {
+                    byte[] piece = pieceBefore(end, part.channel());
+                    zip.putNextEntry(new ZipEntry(Integer.toString(number++)));
+                    zip.write(piece);
+                    zip.closeEntry();
+                    zip.flush();
+                    end -= piece.length;
+                }
+            }
+            zip.finish();
+            zip.flush();
+            file.getChannel().force(false);
+        } finally {
+            LogFile.close(parts);
+        }
+    }
+
+    private static byte[] pieceBefore(long end, FileChannel file) throws IOException {
+        for (long length = PIECE_BYTES; ; length *= 2) {
+            long start = Math.max(0, end - length);
+            byte[] bytes = LogFile.bytesAt(file, start, (int) (end - start));
+            int first = start == 0 ? 0 : LogFile.lineEnd(bytes, 0) + 1;
+            if (first < bytes.length) {
+                return Arrays.copyOfRange(bytes, first, bytes.length);
+            }
+        }
+    }
+
+    static void read(Path packed, LogQuery query, LogReceiver receiver) throws IOException {
+        try (var zip = new ZipFile(packed.toFile())) {
+            int pieces = query.tail() < 0 ? zip.size() : 0;
+            long surplus = -Math.max(0, query.tail());
+            while (surplus < 0 && pieces < zip.size()) {
+                for (byte character : piece(zip, pieces++)) {
+                    surplus += character == '\n' ? 1 : 0;
+                }
+            }
+            var parser = new LogParser();
+            LogReceiver selecting = (stream, time, text) -> {
+                if (query.wants(stream, time)) {
+                    receiver.line(stream, time, text);
+                }
+            };
+            while (pieces > 0) {
+                byte[] piece = piece(zip, --pieces);
+                int start = 0;
+                for (int end = LogFile.lineEnd(piece, 0); end < piece.length; end = LogFile.lineEnd(piece, start)) {
+                    if (surplus-- <= 0) {
+                        parser.read(piece, start, end, selecting);
+                    }
+                    start = end + 1;
+                }
+            }
+        }
+    }
+
+    private static byte[] piece(ZipFile zip, int number) throws IOException {
+        ZipEntry entry = zip.getEntry(Integer.toString(number));
+        if (entry == null) {
+            throw new IOException("%s is damaged: delete it".formatted(zip.getName()));
+        }
+        try (var in = zip.getInputStream(entry)) {
+            return in.readAllBytes();
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.core.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LogRetentionTest {
+    private record Kept(String stack, Instant removedAt, long bytes) implements LogRetention.Log {}
+
+    private static Kept kept(String stack, int second, long bytes) {
+        return new Kept(stack, Instant.ofEpochSecond(second), bytes);
+    }
+
+    @ParameterizedTest(name = "{0} s, {1} bytes, {2} lacking: {3} go")
+    @CsvSource({
+        "99, 310, 0, ''",
+        "8, 310, 0, 12",
+        "99, 200, 0, 23",
+        "99, 310, 1, 2",
+        "99, 310, 999, 2341",
+        "0, 310, 0, 1234",
+        "99, 0, 0, 2341"
+    })
+    void oldLogsGoAndThenTheOldestOfTheLargestStack(int seconds, long bytes, long lacking, String expected) {
+        var logs = List.of(kept("noisy", 4, 100), kept("quiet", 1, 10), kept("noisy", 2, 100), kept("noisy", 3, 100));
+
+        var surplus =
+                new LogRetention(Duration.ofSeconds(seconds), bytes).surplus(logs, lacking, Instant.ofEpochSecond(10));
+
+        assertThat(surplus.stream()
+                        .map(log -> "" + log.removedAt().getEpochSecond())
+                        .collect(Collectors.joining()))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void manyShortLogsPushOutOnlyEachOther() {
+        var logs = new ArrayList<>(List.of(kept("quiet", 0, 300 << 20)));
+        IntStream.rangeClosed(1, LogRetention.LOGS_MAX).forEach(second -> logs.add(kept("noisy", second, 1)));
+
+        assertThat(LogRetention.DEFAULT.surplus(logs, 0, Instant.EPOCH)).containsExactly(kept("noisy", 1, 1));
+    }
+}

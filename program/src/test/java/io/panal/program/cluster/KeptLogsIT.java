@@ -1,0 +1,120 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Numbered lines outlive their tasks, their receiver and the daemon.
+class KeptLogsIT extends OnApplicationSwarm {
+    private static final String KILL_DAEMON = "kill -9 $(pgrep -f '^[^ ]*java .*Main daemon')";
+
+    private void create(String name, String options, String script) {
+        on(
+                "one",
+                "docker service create -d --name %s --stop-grace-period 0s %s busybox sh -c '%s; sleep 9999'"
+                        .formatted(name, options, script));
+    }
+
+    private String said(String script) {
+        return swarm.place().inside("one", script).said().strip();
+    }
+
+    private void await(String script, String expected) {
+        Eventually.is(script, expected, () -> said(script));
+    }
+
+    @Test
+    void linesOutliveTheirTasksAndTheirServiceForThoseWhoSeeTheStack() {
+        on("one", "for s in shop bank; do panal user add $s --view $s | docker context import $s -; done");
+        create(
+                "web",
+                "--replicas 2 --constraint node.hostname==two -l com.docker.stack.namespace=shop -e S={{.Task.Slot}}",
+                "seq ${S}000 ${S}999");
+        String all = on("one", "seq 1000 2999 | md5sum").strip();
+        String sum = " | sed 's/^web.[12].*@two *| //' | sort | md5sum";
+        await("docker service logs web" + sum, all);
+        String task =
+                swarm.panal("service ps -q --no-trunc web").lines().findFirst().orElseThrow();
+
+        swarm.panal("service scale -d web=0");
+        await("docker service ps -q web", "");
+
+        assertThat(said("docker -c shop service logs web" + sum)).isEqualTo(all);
+        assertThat(said("docker service logs --raw --tail 1001 web").lines()).hasSize(1001);
+        assertThat(said("docker -c shop service logs " + task).lines()).hasSize(1000);
+        assertThat(said("docker -c bank service logs " + task)).contains("no such task");
+
+        Eventually.asserted(() -> on("two", "ls /var/lib/panal/kept-logs/*/log.zip"));
+        swarm.restartEachDaemon();
+        await("docker service logs web" + sum, all);
+
+        swarm.panal("service rm web");
+        create("web", "--constraint node.hostname==two -l com.docker.stack.namespace=bank", "echo new");
+        await("docker -c bank service logs --raw web", "new");
+        assertThat(said("DOCKER_CONTEXT=shop panal service logs --removed web" + sum))
+                .isEqualTo(all);
+        assertThat(said("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that answers keeps");
+
+        on("three", KILL_DAEMON);
+        assertThat(on("one", "docker service logs --raw web").strip()).isEqualTo("new");
+
+        swarm.panal("swarm update --log-keep-size 1k");
+        Eventually.asserted(
+                () -> assertThat(on("two", "ls /var/lib/panal/kept-logs")).isBlank());
+        swarm.panal("swarm update --log-keep-size 1g --log-keep 30d");
+    }
+
+    @Test
+    void aSleepingServiceHasItsLines() {
+        create(
+                "nap",
+                "--constraint node.hostname==one -l io.panal.https=nap.test:80 -l io.panal.scale.min=0 -l io.panal.scale.max=1 -l io.panal.scale.idle=2s",
+                "seq 3; httpd");
+        await("docker service logs --raw nap | xargs", "1 2 3");
+
+        await("docker service ps -q nap", "");
+
+        assertThat(said("docker service logs nap").lines()).hasSize(3);
+    }
+
+    @Test
+    void aReceiverThatIsDownIsAProblemAndLaterGetsEachLineOnce() {
+        String start = "rsyslogd -f /run/r.conf -i /run/r.pid </dev/null >/dev/null 2>&1";
+        on("one", """
+                cat >/run/r.conf <<'END'
+                module(load="imtcp") input(type="imtcp" address="127.0.0.1" port="5514")
+                module(load="imudp") input(type="imudp" address="127.0.0.1" port="5514")
+                template(name="t" type="string" string="%programname%%msg%\\n")
+                action(type="omfile" file="/run/r.log" template="t")
+                END
+                """ + start);
+        Map<String, String> protocols = Map.of("stays", "tcp", "goes", "tcp", "udp", "udp");
+        protocols.forEach((name, protocol) -> create(
+                name,
+                "--constraint node.hostname==one --log-driver syslog --log-opt tag=%s --log-opt syslog-address=%s://127.0.0.1:5514"
+                        .formatted(name, protocol),
+                "seq 10"));
+        await("grep -cE '^(stays|goes|udp) ' /run/r.log", "30");
+
+        on("one", "p=$(cat /run/r.pid); kill $p; tail --pid $p -f /dev/null");
+        on(
+                "one",
+                "for s in stays goes udp; do docker exec $s.1 sh -c 'seq 11 50 >/proc/1/fd/1'; done; docker service rm goes");
+        await("docker ps -aqf name=goes", "");
+        on("one", KILL_DAEMON);
+        Eventually.asserted(() -> assertThat(said("panal doctor"))
+                .contains(
+                        "(syslog tcp://127.0.0.1:5514) takes no lines of stays.1",
+                        "(syslog udp://",
+                        "Connection refused",
+                        "start that receiver"));
+
+        on("one", start);
+
+        for (String name : protocols.keySet()) {
+            await("sed -n 's/^%s //p' /run/r.log | xargs".formatted(name), said("seq 50 | xargs"));
+        }
+        Eventually.asserted(() -> assertThat(said("panal doctor")).doesNotContain("log receiver"));
+    }
+}
