@@ -8,6 +8,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
 import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.Map;
@@ -56,12 +57,15 @@ public record KeptTask(
         return parts.length == 3 && parts[1].matches("[0-9]{1,9}") ? Integer.parseInt(parts[1]) : 0;
     }
 
-    /// The stack whose viewers may read its log. An administrator may have moved its service to another.
-    public String stackIn(View view) {
-        return view.services()
+    /// Rights follow the stack. An administrator may have moved the service to another.
+    ///
+    /// @param user empty for an administrator
+    public boolean isVisible(Optional<User> user, View view) {
+        String present = view.services()
                 .find(service)
                 .map(found -> Stacks.of(found, view))
                 .orElse(stack);
+        return user.isEmpty() || user.get().rights().views(present);
     }
 
     /// The part of a task's JSON that is still known.

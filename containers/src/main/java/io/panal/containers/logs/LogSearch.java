@@ -1,32 +1,40 @@
 package io.panal.containers.logs;
 
+import io.panal.containers.plan.LogPlan;
 import io.panal.core.agent.LogRetention;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.User;
 import io.panal.core.store.View;
+import io.panal.core.text.Printable;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Finds and reads kept logs for a manager. Nodes may be dead, slow or hostile.
 public record LogSearch(LogHolders holders, Link link) {
+    private static final System.Logger LOG = System.getLogger(LogSearch.class.getName());
     private static final int NODES_AT_ONCE = 100;
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
@@ -63,11 +71,11 @@ public record LogSearch(LogHolders holders, Link link) {
     }
 
     /// Asks all nodes for removed services of this name or id.
-    public List<Holder> ofRemoved(String name, View view, Predicate<KeptTask> isVisible) throws InterruptedException {
+    public List<Holder> ofRemoved(String name, View view, Optional<User> user) throws InterruptedException {
         List<Holder> found = new ArrayList<>();
         survey(living(view).toList(), List.of(name), (node, examples) -> {
             List<String> ids = examples.stream()
-                    .filter(task -> isVisible.test(task)
+                    .filter(task -> task.isVisible(user, view)
                             && view.services().find(task.service()).isEmpty())
                     .map(task -> task.service().value())
                     .toList();
@@ -114,25 +122,45 @@ public record LogSearch(LogHolders holders, Link link) {
         return tasks;
     }
 
-    /// Reads the logs of a node's tasks that the view does not list.
+    /// Where lines go.
     ///
-    /// @param receivers gives the receiver of a task's lines; empty to leave them out
-    /// @throws IOException if an expected node fails or stays silent
-    public void read(Holder holder, LogQuery lines, View view, Function<KeptTask, Optional<LogReceiver>> receivers)
-            throws IOException, InterruptedException {
+    /// @param user empty for an administrator
+    /// @param receivers gives the receiver for the lines of an [origin][LogPlan#origin]
+    /// @param missing learns of each expected node that fails or stays silent, unless the client follows
+    public record Output(
+            Optional<User> user, Function<Map<String, String>, LogReceiver> receivers, Consumer<Id<Node>> missing) {}
+
+    /// Begins to read the logs of the tasks that the view does not list. Waits a moment for them, so that old
+    /// lines come first.
+    public void read(List<Holder> nodes, LogQuery lines, View view, Output output, Executor readers)
+            throws InterruptedException {
+        var done = new CountDownLatch(nodes.size());
+        for (Holder holder : nodes) {
+            readers.execute(() -> Interrupts.runOrReturn(() -> {
+                read(holder, lines, view, output);
+                done.countDown();
+            }));
+        }
+        boolean _ = done.await(1, TimeUnit.SECONDS);
+    }
+
+    private void read(Holder holder, LogQuery lines, View view, Output output) throws InterruptedException {
         List<Id<Task>> listed = view.tasksOn(holder.node()).stream()
                 .filter(task -> holder.ids().contains(task.serviceId().value()) && isListed(task.id(), view))
                 .map(Task::id)
                 .toList();
         var query = new KeptQuery(holder.ids(), listed, Optional.of(lines));
         var receiver = new ByTask(task -> {
-            Optional<LogReceiver> next =
-                    query.selects(task) && !isListed(task.id(), view) ? receivers.apply(task) : Optional.empty();
-            next.ifPresent(_ -> holders.show(new LogHolders.Shown(task, holder.node())));
-            return next.orElse(NOBODY);
+            if (!query.selects(task) || isListed(task.id(), view) || !task.isVisible(output.user(), view)) {
+                return NOBODY;
+            }
+            holders.show(new LogHolders.Shown(task, holder.node()));
+            return output.receivers().apply(LogPlan.origin(holder.node(), task.service(), task.id()));
         });
         var reading = new FutureTask<>(() -> {
             link.ask(holder.node(), query, receiver);
+            receiver.isPassing = true;
+            output.receivers().apply(Map.of()).pause();
             return true;
         });
         Thread thread = Thread.ofVirtual().name("kept-log").start(reading);
@@ -141,11 +169,14 @@ public record LogSearch(LogHolders holders, Link link) {
         } finally {
             reading.cancel(true);
         }
-        if (reading.state() != Future.State.SUCCESS && holder.isExpected()) {
-            throw new IOException(
-                    reading.isCancelled()
-                            ? "the node does not answer"
-                            : reading.exceptionNow().toString());
+        if (reading.state() != Future.State.SUCCESS && holder.isExpected() && !lines.follow()) {
+            String reason = reading.isCancelled()
+                    ? "no answer"
+                    : Printable.line(reading.exceptionNow().toString(), 200);
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    () -> "kept logs not read node=%s reason=%s".formatted(holder.node(), reason));
+            output.missing().accept(holder.node());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.panal.node.engine.cluster;
 
-import io.panal.containers.logs.KeptTask;
 import io.panal.containers.logs.LogHolders;
 import io.panal.containers.logs.LogSearch;
 import io.panal.containers.logs.LogSearch.Holder;
@@ -12,14 +11,12 @@ import io.panal.core.api.Standing;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
-import io.panal.core.model.User;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.ClientGoneException;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
-import io.panal.kernel.system.Interrupts;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.engine.formats.LogOptions;
 import io.panal.node.swarm.Swarm;
@@ -39,12 +36,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /// `/services/X/logs` and `/tasks/X/logs`: the logs of many tasks in one stream.
 public final class ServiceLogCalls {
@@ -82,12 +77,7 @@ public final class ServiceLogCalls {
         View view = swarm.copy().orElse(View.EMPTY);
         return logs.kept()
                 .flatMap(search -> search.holders().shown(call.name("id"), view))
-                .filter(shown -> visible(view).test(shown.task()));
-    }
-
-    private static Predicate<KeptTask> visible(View view) {
-        Optional<User> user = Caller.current().limited();
-        return task -> user.isEmpty() || user.get().rights().views(task.stackIn(view));
+                .filter(shown -> shown.task().isVisible(Caller.current().limited(), view));
     }
 
     private LogSearch search() throws HttpRefusal {
@@ -96,7 +86,8 @@ public final class ServiceLogCalls {
 
     private void removed(Call call) throws IOException, InterruptedException {
         View view = view();
-        List<Holder> holders = search().ofRemoved(call.name("name"), view, visible(view));
+        List<Holder> holders =
+                search().ofRemoved(call.name("name"), view, Caller.current().limited());
         if (holders.isEmpty()) {
             throw new HttpRefusal(404, "no node that answers keeps logs of a removed service " + call.name("name"));
         }
@@ -167,34 +158,11 @@ public final class ServiceLogCalls {
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             View view = requested.view();
-            Predicate<KeptTask> isVisible = visible(view);
-            var older = new CountDownLatch(requested.holders().size());
-            for (Holder holder : requested.holders()) {
-                readers.execute(() -> Interrupts.runOrReturn(() -> {
-                    try {
-                        search().read(
-                                        holder,
-                                        options.query(),
-                                        requested.view(),
-                                        task -> isVisible.test(task)
-                                                ? Optional.of(frames.lines(
-                                                        options,
-                                                        LogPlan.origin(holder.node(), task.service(), task.id())))
-                                                : Optional.empty());
-                        frames.flush();
-                    } catch (IOException failure) {
-                        LOG.log(
-                                Level.INFO,
-                                () -> "kept logs not read node=%s reason=%s".formatted(holder.node(), failure));
-                        if (!options.query().follow()) {
-                            missing.put(holder.node().value(), UNAVAILABLE.formatted(holder.node()));
-                        }
-                    }
-                    older.countDown();
-                }));
-            }
-            // Old lines come first, unless a node is slow.
-            boolean _ = older.await(1, TimeUnit.SECONDS);
+            var output = new LogSearch.Output(
+                    Caller.current().limited(),
+                    origin -> frames.lines(options, origin),
+                    node -> missing.put(node.value(), UNAVAILABLE.formatted(node)));
+            search().read(requested.holders(), options.query(), view, output, readers);
             do {
                 for (Task task : requested.tasks().apply(view)) {
                     if (task.nodeId().isPresent() && hasContainer(task) && started.add(task.id())) {
