@@ -225,6 +225,7 @@ final class SimulatedAgent {
                 link.ifPresent(open -> open.up(new Upward.Connected(generation)));
             case AgentEffect.Connect _,
                     AgentEffect.Prepare _,
+                    AgentEffect.Pull _,
                     AgentEffect.Start _,
                     AgentEffect.Abandon _,
                     AgentEffect.Stop _,

@@ -1,13 +1,14 @@
 package io.panal.simulator;
 
 import io.panal.core.agent.AgentEffect;
-import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.AgentEvent.FoundTask.Condition;
+import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -136,6 +137,7 @@ final class SimulatedContainers {
     void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.Prepare(Assignment order) -> work(world.between(50, 300), () -> prepare(order));
+            case AgentEffect.Pull pull -> work(Duration.ofMillis(100), () -> pull(pull));
             case AgentEffect.Start(Id<Task> task, String _) -> work(world.between(10, 60), () -> start(task));
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
@@ -185,6 +187,11 @@ final class SimulatedContainers {
                 deed.run();
             }
         });
+    }
+
+    private void pull(AgentEffect.Pull pull) {
+        String error = pull.request().images().stream().flatMap(image -> images.refusalOf(image.reference()).stream()).findFirst().orElse("");
+        tell(new AgentEvent.Pulled(pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
     }
 
     private void prepare(Assignment order) {

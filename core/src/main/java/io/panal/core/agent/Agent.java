@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// A node's agent: compares the tasks that the leader wants with those on the host, and asks for the next step of
 /// each task.
@@ -29,6 +30,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
     private final SteadyTime time = new SteadyTime();
     private final News news = new News();
+    private final LocalPulls pulls = new LocalPulls();
     private final List<AgentEffect> effects = new ArrayList<>();
     /// Tasks that are ready to start when others have stopped.
     private final TreeSet<Id<Task>> awaitingVolumes = new TreeSet<>();
@@ -79,7 +81,12 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
                 end(id, exitCode, outOfMemory, now);
-            case AgentEvent.Failed(Id<Task> id, String reason) -> fail(id, reason, now);
+            case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) -> fail(id, kind, reason, now);
+            case AgentEvent.Pulled(Id<Task> id, TaskStatus.Pull result) -> {
+                if (pulls.end(id, result, now)) {
+                    local(id).status().ifPresent(status -> news.add(id, status));
+                }
+            }
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
         }
@@ -89,13 +96,14 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 update(id, local(id), now);
             }
         }
+        effects.addAll(pulls.take(now));
         tell(now);
         return List.copyOf(effects);
     }
 
     @Override
     public Optional<Instant> wakeAt() {
-        return session.isEmpty() ? Optional.empty() : news.dueAt().map(time::clockAt);
+        return session.isEmpty() ? Optional.empty() : Stream.concat(news.dueAt().stream(), pulls.dueAt().stream()).min(Instant::compareTo).map(time::clockAt);
     }
 
     private LocalTask local(Id<Task> id) {
@@ -143,6 +151,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
         for (Assignment order : orders.tasks()) {
             unnamed.remove(order.task());
+            pulls.order(order.task(), order.pull(), now);
             update(order.task(), local(order.task()).ordered(order), now);
         }
         for (Id<Task> id : unnamed) {
@@ -228,7 +237,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         return output.isEmpty() ? docker : "unhealthy: %s (%s)".formatted(output, docker);
     }
 
-    private void fail(Id<Task> id, String reason, Instant now) {
+    private void fail(Id<Task> id, TaskStatus.Reason kind, String reason, Instant now) {
         LocalTask task = local(id);
         if (!tasks.containsKey(id)) {
             return;
@@ -236,7 +245,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         boolean unprepared = task.phase() == LocalTask.Phase.PREPARING;
         TaskState state = unprepared ? TaskState.REJECTED : TaskState.FAILED;
         String message = unprepared ? "preparing" : "starting";
-        update(id, task.in(LocalTask.Phase.ENDED).told(now, state, message, reason, 0), now);
+        update(id, task.in(LocalTask.Phase.ENDED).told(TaskStatus.of(now, state, message).because(kind, reason), 0), now);
     }
 
     private void forget(Id<Task> id, Instant now) {
@@ -246,6 +255,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         } else {
             tasks.remove(id);
             news.remove(id);
+            pulls.forget(id);
         }
     }
 
@@ -342,7 +352,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
         List<Report> reports = new ArrayList<>();
         for (Id<Task> id : news.take(now)) {
-            local(id).status().ifPresent(status -> reports.add(new Report(id, status)));
+            local(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
         }
         if (!reports.isEmpty()) {
             effects.add(new AgentEffect.Tell(session, reports));

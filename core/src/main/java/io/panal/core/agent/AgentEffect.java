@@ -20,6 +20,9 @@ public sealed interface AgentEffect {
     /// Pull the image, attach the networks and create the container. Answered by `Prepared` or `Failed`.
     record Prepare(Assignment assignment) implements AgentEffect {}
 
+    /// Pull the images of a task's successor, beside any other work on the task. Answered by `Pulled`.
+    record Pull(Id<Task> task, Assignment.Pull request) implements AgentEffect {}
+
     /// Start the container. Answered by `Started`, `Warming` or `Failed`.
     record Start(Id<Task> task, String containerId) implements AgentEffect {}
 

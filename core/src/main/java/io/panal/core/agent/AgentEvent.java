@@ -3,6 +3,7 @@ package io.panal.core.agent;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
 import java.time.Duration;
 import java.util.List;
 
@@ -56,7 +57,14 @@ public sealed interface AgentEvent {
     /// The work on a task has failed.
     ///
     /// @param reason the reason in Docker's words: `No such image: x`
-    record Failed(Id<Task> task, String reason) implements AgentEvent {}
+    record Failed(Id<Task> task, TaskStatus.Reason kind, String reason) implements AgentEvent {
+        public Failed(Id<Task> task, String reason) {
+            this(task, TaskStatus.Reason.OTHER, reason);
+        }
+    }
+
+    /// The pull for a task's successor has ended.
+    record Pulled(Id<Task> task, TaskStatus.Pull result) implements AgentEvent {}
 
     /// The container has ended, by itself or after a stop. Its addresses are free again.
     record Exited(Id<Task> task, int exitCode, boolean outOfMemory) implements AgentEvent {

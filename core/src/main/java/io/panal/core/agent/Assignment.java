@@ -30,6 +30,7 @@ import java.util.function.UnaryOperator;
 /// @param registryAuth base 64, as the client sent it; empty if none
 /// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
 /// @param volumes the pinned volumes that it mounts; the same orders give them to the node
+/// @param pull the images that the node pulls for its successor
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -44,7 +45,15 @@ public record Assignment(
         Map<String, String> files,
         String registryAuth,
         String managerDigest,
-        List<Claim> volumes) {
+        List<Claim> volumes,
+        Optional<Pull> pull) {
+
+    /// @param id differs for each update
+    public record Pull(String id, List<TaskImage> images) {
+        public Pull {
+            images = List.copyOf(images);
+        }
+    }
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
         attachments = List.copyOf(attachments);
@@ -78,7 +87,7 @@ public record Assignment(
                 files,
                 registryAuth,
                 "",
-                List.of());
+                List.of(), Optional.empty());
     }
 
     /// The same task with these published ports of the node.
@@ -117,7 +126,7 @@ public record Assignment(
                 files,
                 registryAuth,
                 managerDigest,
-                volumes);
+                volumes, pull);
     }
 
     /// The task as its name and its placeholders see it.

@@ -3,11 +3,12 @@ package io.panal.core.agent;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskStatus.ContainerStatus;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A node's report about one of its tasks.
 ///
@@ -42,6 +43,12 @@ public record Report(Id<Task> task, TaskStatus status) {
                         container.hasLocalData()))
                 .map(status::inContainer)
                 .orElse(status);
+        if (status.pull().isPresent()) {
+            TaskStatus.Pull said = status.pull().get();
+            var cut = new TaskStatus.Pull(Printable.lines(said.id(), MESSAGE_CHARACTERS_MAX), Printable.lines(said.error(), ERROR_CHARACTERS_MAX));
+            // Only the leader records a failed pull as a task.
+            status = status.withPull(status.isFailedPull() ? Optional.empty() : Optional.of(cut));
+        }
     }
 
     /// The memory that its texts and ports take. A port without values has only two bytes in a message.
@@ -53,7 +60,8 @@ public record Report(Id<Task> task, TaskStatus status) {
                         * (task.value().length()
                                 + status.message().length()
                                 + status.err().length()
-                                + container)
+                                + status.pull().map(pull -> pull.id().length() + pull.error().length()).orElse(0)
+ + container)
                 + bytes(status.portStatus().ports());
     }
 

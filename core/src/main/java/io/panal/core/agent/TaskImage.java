@@ -3,6 +3,7 @@ package io.panal.core.agent;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
+import io.panal.core.text.ImageNames;
 
 /// An image that a node needs, and the ways to get it.
 ///
@@ -28,5 +29,11 @@ public record TaskImage(String reference, String registryAuth, String managerDig
                 order.registryAuth(),
                 order.managerDigest(),
                 order.service().isConfined());
+    }
+
+    /// The image of one of the task's hooks. The login goes only to the registry that it is for.
+    public TaskImage ofHook(String image) {
+        boolean hasLogin = ImageNames.domain(image).equals(ImageNames.domain(reference));
+        return new TaskImage(image, hasLogin ? registryAuth : "", "", isConfined);
     }
 }

@@ -20,6 +20,7 @@ import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Slots;
 import io.panal.core.store.View;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -165,14 +166,14 @@ public final class ApiJson {
             node.put("Slot", task.origin().slot());
         }
         task.nodeId().ifPresent(id -> node.put("NodeID", id.value()));
-        node.set("Status", without("Reason", task.status()));
+        node.set("Status", without("Reason", task.status().withPull(Optional.empty())));
         omitNoPorts(node.path("Status"));
         if (node.path("Status").path("ContainerStatus") instanceof ObjectNode container) {
             container.remove("ImageDigest");
             container.remove("HasLocalData");
         }
         node.put("DesiredState", task.desiredState().word());
-        if (task.isDesired() && task.pace().crashes() > 1) {
+        if (task.isDesired() && task.pace().crashes() > 1 && !followsRejection(view, task)) {
             // Docker has no such field.
             ObjectNode loop =
                     node.putObject("CrashLoop").put("Count", task.pace().crashes());
@@ -389,5 +390,14 @@ public final class ApiJson {
 
     static JsonNode pair(String name, String value) {
         return Codec.JSON.tree(Map.of(name, value));
+    }
+
+    /// A rejected task has never run, so it has not crashed.
+    private static boolean followsRejection(View view, Task task) {
+        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+                .filter(Task::isEnded)
+                .max(Comparator.comparing(ended -> ended.meta().createdAt()))
+                .filter(last -> last.status().state() == TaskState.REJECTED)
+                .isPresent();
     }
 }

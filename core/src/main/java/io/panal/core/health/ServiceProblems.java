@@ -1,11 +1,12 @@
 package io.panal.core.health;
 
 import io.panal.core.access.ServiceBindings;
+import io.panal.core.manager.orchestrator.Pulls;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -15,8 +16,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskStatus.Reason;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -154,7 +155,9 @@ final class ServiceProblems {
         if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
             return Optional.empty();
         }
-        return crashing(service, slot)
+        return rejected(service, slot)
+                .or(() -> crashing(service, slot))
+                .or(() -> pulling(service, head))
                 .or(() -> waiting(service, slot, isOutage))
                 .or(() -> endingSlowly(service, slot));
     }
@@ -179,6 +182,47 @@ final class ServiceProblems {
         return found(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.following(culprit(last)));
     }
 
+    /// A rejected task has never run, so it has no output. One rejection for another cause than the image may pass.
+    private Optional<Problem> rejected(Service service, List<Task> slot) {
+        Task head = slot.getFirst();
+        boolean isOld = !head.origin().revision().equals(service.revision());
+        List<Task> rejections = slot.stream()
+                .filter(task -> task.isEnded() && task.origin().revision().equals(service.revision()))
+                .takeWhile(task -> task.status().state() == TaskState.REJECTED)
+                .filter(task -> task.status().pull().stream().allMatch(pull -> isOld && pull.id().equals(service.updateId())))
+                .toList();
+        if (rejections.isEmpty() || (!isOld && !head.isEnded() && head.status().state().compareTo(TaskState.READY) >= 0)) {
+            return Optional.empty();
+        }
+        Task last = rejections.getFirst();
+        boolean lacksImage = last.status().is(Reason.IMAGE_UNAVAILABLE);
+        if (!lacksImage && head.pace().crashes() < 2) {
+            return Optional.empty();
+        }
+        String cause = "%s%s %s: %s".formatted(
+                isOld ? "its old task runs on, because " : "",
+                nodeOf(last).map(Node::hostname).orElse("a node"),
+                lacksImage ? "cannot pull its image" : "rejects its tasks",
+                last.status().err());
+        String cure = lacksImage
+                ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
+                : "remove that cause, and run `docker service update --force %s`";
+        return found(service, rejections.getLast().status().timestamp(), cause, cure)
+                .map(problem -> problem.following(culprit(last)));
+    }
+
+    private Optional<Problem> pulling(Service service, Task old) {
+        if (!Pulls.isAwaited(old, service, view)) {
+            return Optional.empty();
+        }
+        return service.updateStatus()
+                .flatMap(Service.UpdateStatus::startedAt)
+                .filter(since -> seen.hasLasted(since, START_GRACE))
+                .flatMap(since -> found(service, since,
+                        "its update waits until %s has pulled the image".formatted(nodeOf(old).map(Node::hostname).orElse("")),
+                        "check that node's connection to the registry, or run `docker service rollback %s`"));
+    }
+
     /// A loop is over when a task has run twice as long as the one before it.
     private Optional<Problem> crashing(Service service, List<Task> slot) {
         Task head = slot.getFirst();
@@ -188,6 +232,9 @@ final class ServiceProblems {
         Optional<Task> last = slot.stream()
                 .filter(task -> task.isEnded() && task.origin().equals(head.origin()))
                 .findFirst();
+        if (last.filter(task -> task.status().state() == TaskState.REJECTED).isPresent()) {
+            return Optional.empty();
+        }
         String error = last.map(task -> task.status().err()).orElse("");
         boolean isOutOfMemory = last.isPresent() && last.get().status().is(Reason.OUT_OF_MEMORY);
         Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);

@@ -50,6 +50,7 @@ public record Membership(
     /// @param managerAddress host:port; empty without a log
     /// @param problem what keeps it from its role, for a user; empty if nothing does
     /// @param conditions what it finds wrong with its host
+    /// @param pullsEarly whether it pulls the images of an update beside the old tasks; release 0.2.0 does not
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
             String host,
@@ -57,7 +58,12 @@ public record Membership(
             Optional<LogId> log,
             String managerAddress,
             String problem,
-            List<Condition> conditions) {
+            List<Condition> conditions,
+            boolean pullsEarly) {
+
+        public Report(String host, Optional<Instant> certificateEnd, Optional<LogId> log, String managerAddress, String problem, List<Condition> conditions) {
+            this(host, certificateEnd, log, managerAddress, problem, conditions, true);
+        }
         public Report(
                 String host,
                 Optional<Instant> certificateEnd,
@@ -68,7 +74,7 @@ public record Membership(
         }
 
         public Report withConditions(List<Condition> next) {
-            return new Report(host, certificateEnd, log, managerAddress, problem, next);
+            return new Report(host, certificateEnd, log, managerAddress, problem, next, pullsEarly);
         }
 
         public Report {

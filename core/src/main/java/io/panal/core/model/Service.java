@@ -300,6 +300,11 @@ public record Service(
         return mayRollBack ? previousSpec : Optional.empty();
     }
 
+    /// Tells its last update from all others, also from one to the same revision.
+    public String updateId() {
+        return revision + "@" + updateStatus.flatMap(UpdateStatus::startedAt).orElse(Instant.EPOCH).toEpochMilli();
+    }
+
     /// Whether a deployer has ever written it.
     public boolean isConfined() {
         return deployment.filter(Deployment::isConfined).isPresent();

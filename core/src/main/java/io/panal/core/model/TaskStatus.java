@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param message Docker's text for the state ("pending task scheduling", "started")
 /// @param err why the task cannot continue; empty if it can
 /// @param reason the kind of `err`, and present if that is; clients do not see it
+/// @param pull how its node's pull for its successor has ended; clients do not see it
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record TaskStatus(
         Instant timestamp,
@@ -18,7 +19,12 @@ public record TaskStatus(
         String err,
         Optional<Reason> reason,
         Optional<ContainerStatus> containerStatus,
-        @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus) {
+        @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus,
+        Optional<Pull> pull) {
+
+    /// @param id the id of the request
+    /// @param error empty if the node has the images
+    public record Pull(String id, String error) {}
     /// The errors by which something is decided.
     public enum Reason {
         NO_SUITABLE_NODE,
@@ -29,6 +35,8 @@ public record TaskStatus(
         VOLUME_IN_USE,
         /// The kernel has killed one of its processes.
         OUT_OF_MEMORY,
+        /// Neither its node nor a registry gives its image.
+        IMAGE_UNAVAILABLE,
         OTHER;
 
         /// Classifies an error that arrives without a kind: through the Engine API, or from release 0.2.0.
@@ -37,6 +45,7 @@ public record TaskStatus(
                 case String _ when error.startsWith("no suitable node") -> NO_SUITABLE_NODE;
                 case String _ when error.startsWith("waits for ") -> DEPENDENCY;
                 case String _ when error.startsWith("out of memory") -> OUT_OF_MEMORY;
+                case String _ when error.startsWith("No such image") -> IMAGE_UNAVAILABLE;
                 case String _
                 when error.startsWith("volume ") ->
                     error.contains(" has a writer, ") ? VOLUME_IN_USE : VOLUME_UNAVAILABLE;
@@ -91,7 +100,7 @@ public record TaskStatus(
     }
 
     public static TaskStatus of(Instant at, TaskState state, String message) {
-        return new TaskStatus(at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE);
+        return new TaskStatus(at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE, Optional.empty());
     }
 
     public boolean is(Reason kind) {
@@ -100,24 +109,24 @@ public record TaskStatus(
 
     /// The same status with another time.
     public TaskStatus observedAt(Instant at) {
-        return new TaskStatus(at, state, message, err, reason, containerStatus, portStatus);
+        return new TaskStatus(at, state, message, err, reason, containerStatus, portStatus, pull);
     }
 
     /// The same state with another message and error.
     public TaskStatus told(String otherMessage, String otherErr) {
-        return new TaskStatus(timestamp, state, otherMessage, otherErr, reason, containerStatus, portStatus);
+        return new TaskStatus(timestamp, state, otherMessage, otherErr, reason, containerStatus, portStatus, pull);
     }
 
     public TaskStatus because(Reason kind, String error) {
-        return new TaskStatus(timestamp, state, message, error, Optional.of(kind), containerStatus, portStatus);
+        return new TaskStatus(timestamp, state, message, error, Optional.of(kind), containerStatus, portStatus, pull);
     }
 
     public TaskStatus publishing(List<PortConfig> ports) {
-        return new TaskStatus(timestamp, state, message, err, reason, containerStatus, new PortStatus(ports));
+        return new TaskStatus(timestamp, state, message, err, reason, containerStatus, new PortStatus(ports), pull);
     }
 
     public TaskStatus inContainer(ContainerStatus container) {
-        return new TaskStatus(timestamp, state, message, err, reason, Optional.of(container), portStatus);
+        return new TaskStatus(timestamp, state, message, err, reason, Optional.of(container), portStatus, pull);
     }
 
     /// As in [ContainerStatus]; empty without a container.
@@ -137,5 +146,14 @@ public record TaskStatus(
     /// Whether the container's process has been started. In the state `starting`, that may still fail.
     public boolean hasProcess() {
         return containerStatus.filter(container -> container.pid() > 0).isPresent();
+    }
+
+    public TaskStatus withPull(Optional<Pull> result) {
+        return new TaskStatus(timestamp, state, message, err, reason, containerStatus, portStatus, result);
+    }
+
+    /// Whether the task only records that an update could not pull its image. It never had an address.
+    public boolean isFailedPull() {
+        return state == TaskState.REJECTED && pull.isPresent();
     }
 }

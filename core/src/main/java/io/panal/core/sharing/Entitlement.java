@@ -1,5 +1,6 @@
 package io.panal.core.sharing;
 
+import io.panal.core.manager.orchestrator.Pulls;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -15,7 +16,7 @@ final class Entitlement {
     /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
     /// volume of such a task, or checks its backup. A manager needs all for the swarm's backup.
     static boolean covers(View view, Id<Node> node, String image) {
-        return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && isOf(view.revisionOf(task), image))
+        return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && (isOf(view.revisionOf(task), image) || isPulledBeside(task, image, view)))
                 || view.volumesOn(node).stream()
                         .filter(volume -> volume.transfer()
                                         .filter(transfer -> transfer.target().equals(node))
@@ -35,5 +36,12 @@ final class Entitlement {
     private static boolean isOf(Revision revision, String image) {
         return revision.imageName().endsWith("@" + image)
                 || (!image.isEmpty() && revision.managerDigest().equals(image));
+    }
+
+    private static boolean isPulledBeside(Task task, String image, View view) {
+        return view.services().find(task.serviceId())
+                .filter(service -> Pulls.requested(task, service, view).isPresent())
+                .filter(service -> isOf(view.revisions().require(service.revision()), image))
+                .isPresent();
     }
 }

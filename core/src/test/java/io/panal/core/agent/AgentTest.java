@@ -36,6 +36,7 @@ class AgentTest {
                         case AgentEffect.Connect _ -> "connect";
                         case AgentEffect.Acknowledge(String _, long done) -> "acknowledge " + done;
                         case AgentEffect.Prepare(Assignment order) -> "prepare " + order.task();
+                        case AgentEffect.Pull pull -> "pull " + pull.task();
                         case AgentEffect.Start(Id<Task> id, String container) -> "start " + container;
                         case AgentEffect.Abandon(Id<Task> id, String container) -> "abandon " + container;
                         case AgentEffect.Stop(

@@ -7,6 +7,7 @@ import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -45,6 +46,10 @@ final class FakeCluster {
     int largestEntryBytes = Integer.MAX_VALUE;
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     Manager manager = new Manager();
+
+    /// What nodes say about themselves when they connect.
+    Optional<Membership.Report> report = Optional.empty();
+
     View view = View.EMPTY;
     Map<Id<Service>, String> quarantined = Map.of();
     Consumer<Quarantine.Fault> survived = fault -> {
@@ -163,7 +168,7 @@ final class FakeCluster {
         sessions++;
         FakeNode node = previous.again("session" + sessions);
         nodes.put(node.id, node);
-        hear(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address));
+        hear(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, report));
         hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
         return node;
     }

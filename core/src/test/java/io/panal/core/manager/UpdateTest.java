@@ -7,12 +7,16 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Replacement of a service's tasks after a change of its spec.
 class UpdateTest {
@@ -173,5 +177,27 @@ class UpdateTest {
 
         assertThat(cluster.running(web)).hasSize(3).extracting(Task::id).containsAll(before);
         assertThat(cluster.service(web).updateStatus()).isEmpty();
+    }
+
+    /// Fake nodes report no result of a pull, as if their registry hung.
+    @ParameterizedTest(name = "pulls early: {0}")
+    @CsvSource({"true,web:1", "false,web:2"})
+    void anUpdateWaitsForThePullOfALivingNodeThatCanMakeOne(boolean pullsEarly, String expected) {
+        FakeCluster cluster = FakeCluster.of(2);
+        cluster.updateNode(FakeCluster.MANAGER, Node.Availability.DRAIN);
+        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(), pullsEarly));
+        cluster.changeLeader();
+        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        cluster.settle();
+
+        cluster.update(web, replicated("web", 1, "web:2"));
+        cluster.changeLeader();
+        cluster.advance(Duration.ofSeconds(30));
+        Task serving = cluster.running(web).getFirst();
+        assertThat(FakeCluster.image(serving, cluster.view)).isEqualTo(expected);
+
+        cluster.nodes.get(serving.nodeId().orElseThrow()).isUp = false;
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
     }
 }

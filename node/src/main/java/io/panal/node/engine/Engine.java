@@ -1,6 +1,7 @@
 package io.panal.node.engine;
 
 import io.panal.builder.buildkit.Buildkit;
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainersException;
@@ -118,7 +119,7 @@ public final class Engine implements Handler, AutoCloseable {
             Volumes volumes,
             SwarmRegistry registry,
             Restic.Setup restic,
-            TaskWork.ImageSource taskImages) {}
+            ImageSource taskImages) {}
 
     private final Router router;
     private final ClusterCalls cluster;

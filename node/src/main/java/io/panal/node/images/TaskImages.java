@@ -2,6 +2,7 @@ package io.panal.node.images;
 
 import static java.lang.System.Logger.Level.INFO;
 
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
@@ -24,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Provides the images of tasks: from this host's store, from other nodes, or from a registry.
-public final class TaskImages implements TaskWork.ImageSource {
+public final class TaskImages implements ImageSource {
     private static final System.Logger LOG = System.getLogger(TaskImages.class.getName());
     /// Tasks of one service start together, so a registry's answer for one of them is reused for the others.
     private static final Duration CACHE_VALIDITY = Duration.ofSeconds(5);
@@ -74,6 +75,11 @@ public final class TaskImages implements TaskWork.ImageSource {
                         .filter(other -> architecture(other).equals(architecture(local.get())))
                         .isPresent();
         return (isUsable ? managers : tag).storeName();
+    }
+
+    @Override
+    public void forgetRefusals() {
+        responses.values().removeIf(response -> response.refusal().isPresent());
     }
 
     private static String architecture(StoredImage image) {

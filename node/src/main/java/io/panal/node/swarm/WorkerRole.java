@@ -274,6 +274,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             case AgentEffect.Acknowledge(String _, long generation) -> outgoing.add(new Upward.Connected(generation));
             case AgentEffect.Connect _,
                     AgentEffect.Prepare _,
+                    AgentEffect.Pull _,
                     AgentEffect.Start _,
                     AgentEffect.Abandon _,
                     AgentEffect.Stop _,

@@ -1,5 +1,6 @@
 package io.panal.node.work;
 
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.specification.Volumes;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Joins a [VolumeKeeper] to this host's containers, images and port for transfers.
-public record KeptVolumes(Volumes volumes, ContainerServices host, SharedImages shared, TaskWork.ImageSource images)
+public record KeptVolumes(Volumes volumes, ContainerServices host, SharedImages shared, ImageSource images)
         implements KeeperHost {
     @Override
     public Containers containers() {

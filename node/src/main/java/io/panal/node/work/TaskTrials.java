@@ -1,5 +1,6 @@
 package io.panal.node.work;
 
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Volumes;
@@ -25,7 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Runs the containers of services as their tasks would run, but without a network and on data from a backup.
-public record TaskTrials(ContainerServices host, TaskWork.ImageSource images, TaskDirectories here) implements Trials {
+public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements Trials {
     /// A database that has just read a dump has much to write.
     private static final Duration GRACE = Duration.ofMinutes(1);
 

@@ -4,6 +4,8 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.containers.images.EarlyPulls;
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
@@ -28,6 +30,7 @@ import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.text.ImageNames;
 import io.panal.kernel.system.Interrupts;
 import io.panal.network.dataplane.Dataplane;
@@ -67,7 +70,7 @@ public final class TaskWork implements AutoCloseable {
     private final Containers containers;
     private final Dataplane dataplane;
     private final LocalNetworks networks;
-    private final ImageSource images;
+    private final EarlyPulls images;
     private final VolumeKeeper volumes;
     private final TaskFiles files;
     private final ContainerCreation creation;
@@ -82,14 +85,6 @@ public final class TaskWork implements AutoCloseable {
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
 
-    /// Provides the images of tasks; `LocalImages` implements it.
-    public interface ImageSource {
-        /// Returns the image's name in the store; pulls the image if it is missing.
-        ///
-        /// @throws IOException with the registry's reason, for the user
-        String ensure(TaskImage image) throws IOException, InterruptedException;
-    }
-
     /// @param agent receives the results
     public TaskWork(
             ContainerServices host,
@@ -103,7 +98,7 @@ public final class TaskWork implements AutoCloseable {
         this.networks = host.networks().local();
         this.dataplane = dataplane;
         this.network = new NetworkWork(dataplane, networks, proxy);
-        this.images = images;
+        this.images = new EarlyPulls(images);
         this.mounted = host.volumes();
         this.volumes = volumes;
         this.files = new TaskFiles(here.run().resolve("files"));
@@ -228,6 +223,7 @@ public final class TaskWork implements AutoCloseable {
             case AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this effect is for the leader, not for the host");
             case AgentEffect.Prepare(Assignment order) -> threads.execute(failing(order.task(), () -> prepare(order)));
+            case AgentEffect.Pull pull -> threads.execute(() -> images.pull(pull, agent));
             case AgentEffect.Start(Id<Task> task, String container) ->
                 threads.execute(failing(task, () -> start(task, container)));
             case AgentEffect.Abandon(Id<Task> task, String container) ->
@@ -266,9 +262,11 @@ public final class TaskWork implements AutoCloseable {
 
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
+        TaskStatus.Reason kind = TaskStatus.Reason.IMAGE_UNAVAILABLE;
         try {
             String image = images.ensure(TaskImage.of(order));
             Assignment hooked = withHookImages(order);
+            kind = TaskStatus.Reason.OTHER;
             volumes.await(order.volumes());
             if (order.service().isConfined()) {
                 for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
@@ -296,7 +294,7 @@ public final class TaskWork implements AutoCloseable {
             }
         } catch (IOException | IllegalArgumentException refused) {
             releaseResources(task);
-            agent.accept(new AgentEvent.Failed(task, String.valueOf(refused.getMessage())));
+            agent.accept(new AgentEvent.Failed(task, kind, String.valueOf(refused.getMessage())));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -312,16 +310,7 @@ public final class TaskWork implements AutoCloseable {
         }
         List<Hook> before = new ArrayList<>();
         for (Hook hook : desired.orElse(Hooks.NONE).preStart()) {
-            boolean hasLogin = ImageNames.domain(hook.image())
-                    .equals(ImageNames.domain(TaskRequests.container(order).image()));
-            before.add(
-                    hook.image().isEmpty()
-                            ? hook
-                            : hook.from(images.ensure(new TaskImage(
-                                    hook.image(),
-                                    hasLogin ? order.registryAuth() : "",
-                                    "",
-                                    order.service().isConfined()))));
+            before.add(hook.image().isEmpty() ? hook : hook.from(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
         }
         return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
     }

@@ -233,7 +233,7 @@ final class Inbox {
                         news.message(),
                         Optional.of(TaskStatus.Reason.OTHER),
                         news.containerStatus(),
-                        news.portStatus())
+                        news.portStatus(), news.pull())
                 : news;
     }
 
@@ -277,6 +277,7 @@ final class Inbox {
                 && one.message().equals(other.message())
                 && one.err().equals(other.err())
                 && one.containerStatus().equals(other.containerStatus())
+                && one.pull().equals(other.pull())
                 && one.portStatus().equals(other.portStatus());
     }
 }

@@ -5,6 +5,7 @@ import io.panal.core.agent.Assignments;
 import io.panal.core.expansion.TaskPayloads;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
+import io.panal.core.manager.orchestrator.Pulls;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Deployment;
@@ -127,7 +128,8 @@ final class Orders {
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),
                 revision.registryAuth(),
                 revision.managerDigest(),
-                claims(task, view));
+                claims(task, view),
+ service.flatMap(known -> Pulls.requested(task, known, view)));
     }
 
     private static List<Assignment.Claim> claims(Task task, View view) {

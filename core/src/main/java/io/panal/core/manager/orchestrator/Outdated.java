@@ -97,6 +97,7 @@ public final class Outdated {
 
     private boolean isOnOtherNetworks(Task task) {
         if (task.status().state() == TaskState.NEW
+                || task.status().isFailedPull()
                 || (networks.isEmpty() && task.networksAttachments().isEmpty())) {
             return false;
         }

@@ -4,14 +4,15 @@ import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec.Order;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
@@ -85,6 +86,13 @@ final class Updater {
             case UPDATING, ROLLBACK_STARTED -> true;
             case PAUSED, ROLLBACK_PAUSED, COMPLETED, ROLLBACK_COMPLETED -> false;
         };
+    }
+
+    /// A volume or a port of the host may overrule the order start-first.
+    static boolean mayStopFirst(Service service) {
+        return configuration(service, stage(service)).order() != Order.START_FIRST
+                || !service.spec().hostPorts().isEmpty()
+                || service.spec().mounts().stream().anyMatch(mount -> mount.type().equals("volume"));
     }
 
     /// Whether some of the service's slots need an update.
@@ -199,7 +207,9 @@ final class Updater {
                 .isPresent();
         boolean isServed = false;
         for (Task task : slot.tasks()) {
-            if (outdated.is(task)) {
+            if (task.status().isFailedPull() && !isStillRefused(slot, task)) {
+                isBehind = true;
+            } else if (outdated.is(task)) {
                 isBehind = true;
                 isServed = task.isAssigned() && task.pace().runningSince().isPresent();
             } else if (isBehind && !task.meta().createdAt().isBefore(since)) {
@@ -208,6 +218,12 @@ final class Updater {
             }
         }
         return new Progress(slot, isDirty(slot), isServed, attempt);
+    }
+
+    /// A node repeats a failed pull while the update goes on. If that succeeds, the slot gets another turn.
+    private boolean isStillRefused(Slot slot, Task rejection) {
+        return rejection.origin().revision().equals(service.revision())
+                && slot.desired().stream().anyMatch(old -> Pulls.failure(old, service, view).isPresent());
     }
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
@@ -224,6 +240,10 @@ final class Updater {
             }
         }
         Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size());
+        if (failed.isPresent() && isUnseen(failed.get())) {
+            all.forEach(progress -> file(progress, configuration));
+            return;
+        }
         if (failed.isPresent()) {
             giveUp(configuration.failureAction(), status, failed.get());
             return;
@@ -233,6 +253,16 @@ final class Updater {
             finish(status, tried, monitor(configuration));
         }
         all.forEach(progress -> file(progress, configuration));
+    }
+
+    /// After a failed pull a rollback has nothing to do, so clients that poll would never see the task's error.
+    private boolean isUnseen(Task failed) {
+        Instant seen = settledAt(failed).plus(POLL_INTERVAL);
+        boolean isUnseen = failed.status().isFailedPull() && seen.isAfter(turn.now());
+        if (isUnseen) {
+            plan.askAt(seen);
+        }
+        return isUnseen;
     }
 
     private void file(Progress progress, UpdateConfig configuration) {
@@ -304,6 +334,9 @@ final class Updater {
             if (!plan.hasRoom() || busy >= atOnce || (isHeld && !progress.isOpen())) {
                 return;
             }
+            if (lacksImages(progress.slot(), service.updating(status))) {
+                return;
+            }
             replace(progress.slot(), configuration.order());
             busy++;
             if (progress.isOpen()) {
@@ -311,6 +344,19 @@ final class Updater {
                 plan.askAt(turn.now());
             }
         }
+    }
+
+    /// Whether the slot's old task must go on for now. A failed pull becomes the slot's attempt.
+    private boolean lacksImages(Slot slot, Service updating) {
+        for (Task old : slot.desired()) {
+            Optional<TaskStatus.Pull> failure = Pulls.failure(old, updating, view);
+            if (failure.isPresent()) {
+                plan.put(Pulls.rejection(old, failure.get(), updating, turn));
+                plan.askAt(turn.now());
+                return true;
+            }
+        }
+        return slot.desired().stream().anyMatch(old -> Pulls.isAwaited(old, updating, view));
     }
 
     /// Whether new tasks would have to wait for other services. The old tasks then continue, and the update's
@@ -417,7 +463,8 @@ final class Updater {
     }
 
     private boolean isAwaited(Progress progress) {
-        return progress.slot().desired().stream().anyMatch(task -> !outdated.is(task));
+        return progress.attempt().orElseThrow().status().isFailedPull()
+                || progress.slot().desired().stream().anyMatch(task -> !outdated.is(task));
     }
 
     /// An administrator may have withdrawn what the former tasks had of their hosts.
@@ -447,7 +494,7 @@ final class Updater {
                             UpdateState.ROLLBACK_STARTED,
                             Optional.of(turn.now()),
                             Optional.empty(),
-                            "update rolled back due to failure or early termination of task " + failed.id())));
+                            "update rolled back due to failure or early termination of task " + named(failed))));
             plan.askAt(turn.now());
             return;
         }
@@ -456,6 +503,10 @@ final class Updater {
                 status.startedAt(),
                 Optional.empty(),
                 "%s paused due to failure or early termination of task %s"
-                        .formatted(back ? "rollback" : "update", failed.id()))));
+                        .formatted(back ? "rollback" : "update", named(failed)))));
+    }
+
+    private static String named(Task failed) {
+        return failed.id() + (failed.status().isFailedPull() ? ": " + failed.status().err() : "");
     }
 }

@@ -73,15 +73,27 @@ public final class Scheduler {
         for (var group : waiting.entrySet()) {
             turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
             Need need = Need.of(turn.view().revisions().require(group.getKey()));
-            group.getValue().stream().filter(task -> task.nodeId().isPresent()).forEach(task -> confirm(task, need));
+            group.getValue().stream().filter(task -> task.nodeId().isPresent()).forEach(task -> confirm(task, task.nodeId(), need));
             List<Task> homeless = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
             List<Task> free = move(withoutPinned(homeless, need), need);
-            if (!free.isEmpty()) {
+            if (!free.isEmpty() && !(free.size() == 1 && staysWithImage(free.getFirst(), need))) {
                 spread(free, need, (_, _) -> {});
             }
         }
+    }
+
+    /// Gives a service's only task the node that has pulled for it, because nothing would serve during another pull.
+    private boolean staysWithImage(Task task, Need need) {
+        View view = turn.view();
+        Optional<Node> node = Succession.pulledBy(task, view)
+                .filter(predecessor -> Succession.fitsAfter(predecessor, need, view))
+                .flatMap(Task::nodeId)
+                .flatMap(view.nodes()::find)
+                .filter(found -> !found.isImpaired());
+        node.ifPresent(found -> confirm(task, Optional.of(found.id()), need));
+        return node.isPresent();
     }
 
     /// Places the tasks whose volumes decide their node, and returns the others.
@@ -165,9 +177,9 @@ public final class Scheduler {
                         .anyMatch(mount -> mount.type().equals("bind"));
     }
 
-    /// A task of a global service is bound to its node, and only waits for room there.
-    private void confirm(Task task, Need need) {
-        Optional<Candidate> assigned = task.nodeId()
+    /// A task whose node is decided, as in a global service, only waits for room there.
+    private void confirm(Task task, Optional<Id<Node>> place, Need need) {
+        Optional<Candidate> assigned = place
                 .flatMap(at -> turn.view().nodes().find(at))
                 .map(node -> Candidate.of(node, need, turn.view()));
         if (assigned.isEmpty() || !turn.takes(task)) {

@@ -1,10 +1,13 @@
 package io.panal.core.manager.scheduler;
 
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Load;
 import io.panal.core.store.Reservation;
 import io.panal.core.store.View;
+import java.util.Comparator;
 import java.util.Optional;
 
 /// Decides whether a new task can only run on the node of its predecessor.
@@ -16,11 +19,17 @@ public final class Succession {
     /// Only for tasks that need the same port of the node as the predecessor, because two tasks can never share
     /// one. Other resources may become free later, and the old task serves until then.
     public static boolean needsPlaceOf(Task predecessor, Task waiting, View view) {
-        Need need = Need.of(view.revisions().require(waiting.origin().revision()));
+        Need need = Need.of(view.revisionOf(waiting));
+        return need.reserved().needsPortOf(Reservation.of(view.revisionOf(predecessor)).ports())
+                && fitsAfter(predecessor, need, view);
+    }
+
+    /// Whether the predecessor's node accepts a task once the predecessor has ended.
+    static boolean fitsAfter(Task predecessor, Need need, View view) {
         Optional<Node> node = predecessor.nodeId().flatMap(at -> view.nodes().find(at));
         Reservation held =
                 Reservation.of(view.revisions().require(predecessor.origin().revision()));
-        if (node.isEmpty() || !need.reserved().needsPortOf(held.ports())) {
+        if (node.isEmpty()) {
             return false;
         }
         Load load = view.loads().of(node.get().id());
@@ -31,5 +40,15 @@ public final class Succession {
         return new Candidate(node.get(), without, 0, replicas - desired)
                 .refusal(need)
                 .isEmpty();
+    }
+
+    /// The stopping or stopped task whose node has pulled the images for a service's only task.
+    static Optional<Task> pulledBy(Task waiting, View view) {
+        Optional<Service> service = view.services().find(waiting.serviceId()).filter(found -> found.spec().replicas() == 1);
+        return service.flatMap(found -> view.tasksIn(found.id(), waiting.origin().slot(), "").stream()
+                .filter(task -> task.isAssigned() && !task.status().isFailedPull())
+                .max(Comparator.comparing(task -> task.meta().createdAt()))
+                .filter(last -> !last.isDesired()
+                        && last.status().pull().equals(Optional.of(new TaskStatus.Pull(found.updateId(), "")))));
     }
 }

@@ -2,6 +2,7 @@ package io.panal.node.engine.cluster;
 
 import io.panal.containers.images.ArchiveLoad;
 import io.panal.containers.images.ArchiveSave;
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
@@ -38,7 +39,7 @@ public final class BuiltImages {
     private static final Pattern INSIDE = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
     private final LocalImages local;
-    private final TaskWork.ImageSource nodes;
+    private final ImageSource nodes;
     private final BiPredicate<Reference, TaskImage> isInRegistry;
     private final Path scratch;
 
@@ -49,7 +50,7 @@ public final class BuiltImages {
     /// @param scratch a directory that is cleared at the daemon's start
     public BuiltImages(
             LocalImages local,
-            TaskWork.ImageSource nodes,
+            ImageSource nodes,
             BiPredicate<Reference, TaskImage> isInRegistry,
             Path scratch) {
         this.local = local;

@@ -1,0 +1,56 @@
+package io.panal.containers.images;
+
+import io.panal.core.agent.AgentEffect;
+import io.panal.core.agent.AgentEvent;
+import io.panal.core.agent.TaskImage;
+import io.panal.core.model.TaskStatus;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+
+/// Pulls the images of an update while the old task runs, and gives them to the next task without a registry.
+public final class EarlyPulls implements ImageSource {
+    /// Long enough for the old task to stop. Later, a tag may mean another image.
+    private static final Duration VALIDITY = Duration.ofMinutes(1);
+
+    private final ImageSource source;
+    private final Map<TaskImage, Pulled> pulled = new ConcurrentHashMap<>();
+
+    private record Pulled(String storeName, Stopwatch age) {}
+
+    public EarlyPulls(ImageSource source) {
+        this.source = source;
+    }
+
+    /// Reports a result also after a bug, because the update would wait for ever.
+    public void pull(AgentEffect.Pull pull, Consumer<AgentEvent> agent) {
+        pulled.values().removeIf(old -> old.age().hasReached(VALIDITY));
+        source.forgetRefusals();
+        String error = "internal error, see the node's log";
+        try {
+            for (TaskImage image : pull.request().images()) {
+                pulled.put(image, new Pulled(source.ensure(image), Stopwatch.started()));
+            }
+            error = "";
+        } catch (IOException | IllegalArgumentException refused) {
+            error = String.valueOf(refused.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            // The next daemon pulls again.
+            if (!Thread.currentThread().isInterrupted()) {
+                agent.accept(new AgentEvent.Pulled(pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
+            }
+        }
+    }
+
+    @Override
+    public String ensure(TaskImage image) throws IOException, InterruptedException {
+        Pulled early = pulled.remove(image);
+        return early == null || early.age().hasReached(VALIDITY) ? source.ensure(image) : early.storeName();
+    }
+}

@@ -1,0 +1,73 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Service.UpdateState;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// An update pulls its image before it stops a task.
+class EarlyPullsTest {
+    private static final String ONE = "'Mode': {'Replicated': {'Replicas': 1}}";
+
+    private final World world = new World(1);
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(world, 3, 1);
+    private final VolumeUser user = new VolumeUser(swarm);
+
+    @BeforeEach
+    void refuse() {
+        swarm.images().say("next", new ImageBehaviour.Fate.Refused("No such image: next"));
+    }
+
+    private Command deploy(String image, String action, String ofService, String ofTask) {
+        String json = "{'Name': 'web', %s, 'UpdateConfig': {'FailureAction': '%s'}, 'TaskTemplate': {'ContainerSpec': {'Image': '%s' %s}}}"
+                .formatted(ofService, action, image, ofTask);
+        return user.deploy(Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
+    }
+
+    private Service.UpdateStatus status() {
+        return swarm.view().serviceNamed("web").orElseThrow().updateStatus().orElseThrow();
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'EndpointSpec': {'Ports': [{'TargetPort': 80}]} | ""
+            'EndpointSpec': {'Ports': [{'TargetPort': 80, 'PublishedPort': 81, 'PublishMode': 'host'}]} | ""
+            'Labels': {} | , 'Mounts': [{'Type': 'volume', 'Source': 'rows', 'Target': '/rows'}]
+            'Labels': {} | }, 'Resources': {'Reservations': {'NanoCPUs': 3000000000}
+            'Mode': {'Global': {}} | ""
+            'Mode': {'Replicated': {'Replicas': 40}} | ""
+            """)
+    void aRefusedImageStopsNoTask(String more, String ofTask) {
+        String ofService = more.startsWith("'Mode'") ? more : ONE + "," + more;
+        user.ask(deploy("first", "pause", ofService, ofTask));
+        var running = List.copyOf(swarm.running());
+        List<String> places = user.places("web");
+
+        user.ask(deploy("next", "rollback", ofService, ofTask));
+        assertThat(status().state()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
+        user.ask(deploy("next", "pause", ofService, ofTask));
+        assertThat(status().message()).startsWith("update paused").endsWith("No such image: next");
+        assertThat(user.problems()).anyMatch(problem -> problem.cause().contains("cannot pull its image"));
+        user.ask(deploy("next", "continue", ofService, ofTask));
+        assertThat(status().state()).isEqualTo(UpdateState.UPDATING);
+        assertThat(swarm.running()).isNotEmpty().isSubsetOf(running).hasSize(Math.min(32, running.size()));
+
+        swarm.images().forget("next");
+        world.advance(Duration.ofSeconds(90));
+        assertThat(status().state()).isEqualTo(UpdateState.COMPLETED);
+        assertThat(swarm.running()).hasSameSizeAs(running).doesNotContainAnyElementsOf(running);
+        assertThat(user.places("web")).isSubsetOf(places);
+        assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("web"));
+    }
+}
