@@ -1,8 +1,8 @@
 package io.panal.simulator;
 
 import io.panal.core.agent.AgentEffect;
-import io.panal.core.agent.AgentEvent.FoundTask.Condition;
 import io.panal.core.agent.AgentEvent;
+import io.panal.core.agent.AgentEvent.FoundTask.Condition;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
@@ -190,8 +190,12 @@ final class SimulatedContainers {
     }
 
     private void pull(AgentEffect.Pull pull) {
-        String error = pull.request().images().stream().flatMap(image -> images.refusalOf(image.reference()).stream()).findFirst().orElse("");
-        tell(new AgentEvent.Pulled(pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
+        String error = pull.request().images().stream()
+                .flatMap(image -> images.refusalOf(image.reference()).stream())
+                .findFirst()
+                .orElse("");
+        tell(new AgentEvent.Pulled(
+                pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
     }
 
     private void prepare(Assignment order) {

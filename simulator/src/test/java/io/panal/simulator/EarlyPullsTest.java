@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Problem;
-import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service;
+import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Task;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,9 +28,11 @@ class EarlyPullsTest {
     }
 
     private Command deploy(String image, String action, String ofService, String ofTask) {
-        String json = "{'Name': 'web', %s, 'UpdateConfig': {'FailureAction': '%s'}, 'TaskTemplate': {'ContainerSpec': {'Image': '%s' %s}}}"
-                .formatted(ofService, action, image, ofTask);
-        return user.deploy(Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
+        String json =
+                "{'Name': 'web', %s, 'UpdateConfig': {'FailureAction': '%s'}, 'TaskTemplate': {'ContainerSpec': {'Image': '%s' %s}}}"
+                        .formatted(ofService, action, image, ofTask);
+        return user.deploy(
+                Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
     }
 
     private Service.UpdateStatus status() {

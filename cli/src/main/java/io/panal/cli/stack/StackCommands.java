@@ -1,6 +1,7 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.volume.StackBackups;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,13 +15,27 @@ public final class StackCommands {
         return new Subcommand.Group(
                 "panal stack",
                 "Manage Swarm stacks",
-                List.of("config", "deploy", "diff", "logs", "ls", "ps", "rm", "services"),
+                List.of(
+                        "backup",
+                        "config",
+                        "deploy",
+                        "diff",
+                        "logs",
+                        "ls",
+                        "ps",
+                        "restore",
+                        "rm",
+                        "services",
+                        "verify"),
                 StackCommands::find);
     }
 
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
+                    case "backup" -> StackBackups.backup();
+                    case "restore" -> StackBackups.restore();
+                    case "verify" -> StackBackups.verify();
                     case "config" -> StackConfig.command();
                     case "deploy", "up" -> StackDeploy.command();
                     case "diff" -> StackDiff.command();

@@ -39,10 +39,10 @@ final class VolumeBackup {
     private Duration answeredAt;
     private String told = "";
 
-    private VolumeBackup(Arguments arguments, Session session, String kind) {
+    VolumeBackup(String name, Arguments arguments, Session session, String kind) {
         this.kind = kind;
         this.session = session;
-        name = arguments.operand(0);
+        this.name = name;
         isQuiet = arguments.isOn("quiet");
         display = new Display(session.out(), session.isTerminal(), isQuiet);
         answeredAt = session.elapsed();
@@ -50,14 +50,16 @@ final class VolumeBackup {
 
     static Subcommand command() {
         return new Subcommand.Leaf(
-                USAGE, (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments));
+                USAGE,
+                (arguments, session) ->
+                        new VolumeBackup(arguments.operand(0), arguments, session, "Backup").backUp(arguments));
     }
 
     static Subcommand verify() {
         var usage = CommandUsage.of(
                 "panal volume verify",
                 "[OPTIONS] VOLUME",
-                "Restore the last backup beside a volume, and try its service on that without a network",
+                "Restore the last backup beside a volume, and try its services on that in a private network",
                 """
             --command string   Command that must succeed in the container (default: the label io.panal.backup.check, or the health check)
             --from string   Secret with the repository's settings (default: the label io.panal.backup.to)
@@ -65,7 +67,7 @@ final class VolumeBackup {
             """,
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
-            new VolumeBackup(arguments, session, "Check")
+            new VolumeBackup(arguments.operand(0), arguments, session, "Check")
                     .run(RequestPath.of(Operation.VOLUME_VERIFY, arguments.operand(0))
                             .with("repository", arguments.text("from"))
                             .with("command", arguments.text("command")));
@@ -81,7 +83,7 @@ final class VolumeBackup {
         return kind.toLowerCase(Locale.ROOT);
     }
 
-    private void run(RequestPath request) throws CommandFailure, IOException {
+    void run(RequestPath request) throws CommandFailure, IOException {
         String id = session.engine().post(request, null).text("ID");
         Watch.until(
                 session,

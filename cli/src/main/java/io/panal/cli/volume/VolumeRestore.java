@@ -53,7 +53,11 @@ final class VolumeRestore {
     ///
     /// @return the transfer's id
     static String begin(String name, RequestPath path, Session session) throws CommandFailure, IOException {
-        JsonObject begun = session.engine().post(path, null);
+        return announce(name, session.engine().post(path, null), session);
+    }
+
+    /// @return the transfer's id
+    static String announce(String name, JsonObject begun, Session session) {
         List<String> others = begun.texts("Companions");
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
@@ -68,6 +72,13 @@ final class VolumeRestore {
                     .println(
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
                                     .formatted(begun.text("Newer.ID"), SnapshotRows.time(begun.tree("Newer")), name));
+        }
+        for (String secret : begun.texts("ChangedSecrets")) {
+            session.out().flush();
+            session.err()
+                    .println(
+                            "Warning: secret %s has changed since this snapshot of %s. If the data has the former password or key, the application is locked out: give its services the former secret again, or change it in the data."
+                                    .formatted(secret, name));
         }
         return begun.text("ID");
     }

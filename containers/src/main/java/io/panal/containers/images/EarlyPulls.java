@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-
 /// Pulls the images of an update while the old task runs, and gives them to the next task without a registry.
 public final class EarlyPulls implements ImageSource {
     /// Long enough for the old task to stop. Later, a tag may mean another image.
@@ -43,7 +42,8 @@ public final class EarlyPulls implements ImageSource {
         } finally {
             // The next daemon pulls again.
             if (!Thread.currentThread().isInterrupted()) {
-                agent.accept(new AgentEvent.Pulled(pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
+                agent.accept(new AgentEvent.Pulled(
+                        pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
             }
         }
     }

@@ -3,7 +3,6 @@ package io.panal.containers.images;
 import io.panal.core.agent.TaskImage;
 import java.io.IOException;
 
-
 /// Provides the images of tasks.
 public interface ImageSource {
     /// Returns the image's name in the store; pulls the image if it is missing.

@@ -36,7 +36,7 @@ public sealed interface Owner {
     /// @param container id of the task's container
     record PreStart(String container, boolean isConfined) implements Owner {}
 
-    /// It runs a service's program without a network, on data from a backup.
+    /// It runs a service's program apart from the swarm, on data from a backup.
     record Trial(boolean isConfined) implements Owner {}
 
     /// It runs a task of the swarm.

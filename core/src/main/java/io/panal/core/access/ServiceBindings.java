@@ -27,8 +27,8 @@ public final class ServiceBindings {
                 || (bound == null && wasJudged(asker, other, view));
     }
 
-    /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full name
-    /// of another stack's service only then.
+    /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full
+    /// name of another stack's service only then.
     private static boolean wasJudged(Service asker, ServiceSpec other, View view) {
         boolean isFullName = other.name().startsWith(Stacks.of(other.labels()) + "_")
                 && !other.name().startsWith(Stacks.of(asker, view) + "_");

@@ -103,7 +103,11 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     @Override
     public Optional<Instant> wakeAt() {
-        return session.isEmpty() ? Optional.empty() : Stream.concat(news.dueAt().stream(), pulls.dueAt().stream()).min(Instant::compareTo).map(time::clockAt);
+        return session.isEmpty()
+                ? Optional.empty()
+                : Stream.concat(news.dueAt().stream(), pulls.dueAt().stream())
+                        .min(Instant::compareTo)
+                        .map(time::clockAt);
     }
 
     private LocalTask local(Id<Task> id) {
@@ -245,7 +249,11 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         boolean unprepared = task.phase() == LocalTask.Phase.PREPARING;
         TaskState state = unprepared ? TaskState.REJECTED : TaskState.FAILED;
         String message = unprepared ? "preparing" : "starting";
-        update(id, task.in(LocalTask.Phase.ENDED).told(TaskStatus.of(now, state, message).because(kind, reason), 0), now);
+        update(
+                id,
+                task.in(LocalTask.Phase.ENDED)
+                        .told(TaskStatus.of(now, state, message).because(kind, reason), 0),
+                now);
     }
 
     private void forget(Id<Task> id, Instant now) {

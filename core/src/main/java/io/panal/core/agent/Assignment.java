@@ -54,6 +54,7 @@ public record Assignment(
             images = List.copyOf(images);
         }
     }
+
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
         attachments = List.copyOf(attachments);
@@ -87,7 +88,8 @@ public record Assignment(
                 files,
                 registryAuth,
                 "",
-                List.of(), Optional.empty());
+                List.of(),
+                Optional.empty());
     }
 
     /// The same task with these published ports of the node.
@@ -126,7 +128,8 @@ public record Assignment(
                 files,
                 registryAuth,
                 managerDigest,
-                volumes, pull);
+                volumes,
+                pull);
     }
 
     /// The task as its name and its placeholders see it.

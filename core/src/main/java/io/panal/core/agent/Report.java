@@ -3,8 +3,8 @@ package io.panal.core.agent;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskStatus.ContainerStatus;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskStatus.ContainerStatus;
 import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +45,9 @@ public record Report(Id<Task> task, TaskStatus status) {
                 .orElse(status);
         if (status.pull().isPresent()) {
             TaskStatus.Pull said = status.pull().get();
-            var cut = new TaskStatus.Pull(Printable.lines(said.id(), MESSAGE_CHARACTERS_MAX), Printable.lines(said.error(), ERROR_CHARACTERS_MAX));
+            var cut = new TaskStatus.Pull(
+                    Printable.lines(said.id(), MESSAGE_CHARACTERS_MAX),
+                    Printable.lines(said.error(), ERROR_CHARACTERS_MAX));
             // Only the leader records a failed pull as a task.
             status = status.withPull(status.isFailedPull() ? Optional.empty() : Optional.of(cut));
         }
@@ -60,8 +62,11 @@ public record Report(Id<Task> task, TaskStatus status) {
                         * (task.value().length()
                                 + status.message().length()
                                 + status.err().length()
-                                + status.pull().map(pull -> pull.id().length() + pull.error().length()).orElse(0)
- + container)
+                                + status.pull()
+                                        .map(pull -> pull.id().length()
+                                                + pull.error().length())
+                                        .orElse(0)
+                                + container)
                 + bytes(status.portStatus().ports());
     }
 

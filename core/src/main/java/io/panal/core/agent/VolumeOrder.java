@@ -59,15 +59,43 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param author the swarm's name in its snapshots
     /// @param keep the numbers of backups to keep, as in [io.panal.core.model.VolumeSettings]
     /// @param plausibleBytes if a volume has shrunk from this size, the run deletes no snapshot of any volume
+    /// @param tags see [io.panal.core.volume.SecretTags]
     public record Backup(
-            String run, String repository, String author, Map<String, Integer> keep, long plausibleBytes) {}
+            String run,
+            String repository,
+            String author,
+            Map<String, Integer> keep,
+            long plausibleBytes,
+            List<String> tags) {
+        public Backup {
+            tags = List.copyOf(tags);
+        }
+    }
 
     /// A backup to restore beside the volume, and to try. Volumes with the same run are tried together.
     ///
     /// @param command the command for `sh -c`; empty for the health checks
-    public record Check(String run, FromBackup source, String command, Trial trial) {}
+    /// @param partners in the order of their start
+    /// @param gaps what the trial must do without, each with its cure
+    public record Check(
+            String run, FromBackup source, String command, Trial trial, List<Partner> partners, List<String> gaps) {
+        public Check {
+            partners = List.copyOf(partners);
+            gaps = List.copyOf(gaps);
+        }
+    }
 
-    /// Services to run without a network, on data from a backup.
+    /// A service that those of a trial need. It runs no command but those of its own mounts.
+    public record Partner(Assignment service, List<Copy> copies) {
+        public Partner {
+            copies = List.copyOf(copies);
+        }
+    }
+
+    /// @param load the command that reads a dump; empty if there is none
+    public record Copy(FromBackup source, String load) {}
+
+    /// Services to run apart from the swarm, on data from a backup.
     ///
     /// @param volume the name under which they mount that data
     /// @param load the command that reads a dump; empty if there is none

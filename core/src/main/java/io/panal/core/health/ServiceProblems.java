@@ -4,9 +4,9 @@ import io.panal.core.access.ServiceBindings;
 import io.panal.core.manager.orchestrator.Pulls;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -16,8 +16,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -182,16 +182,19 @@ final class ServiceProblems {
         return found(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.following(culprit(last)));
     }
 
-    /// A rejected task has never run, so it has no output. One rejection for another cause than the image may pass.
+    /// A rejected task has never run, so it has no output. One rejection for another cause than the image may
+    /// pass.
     private Optional<Problem> rejected(Service service, List<Task> slot) {
         Task head = slot.getFirst();
         boolean isOld = !head.origin().revision().equals(service.revision());
         List<Task> rejections = slot.stream()
                 .filter(task -> task.isEnded() && task.origin().revision().equals(service.revision()))
                 .takeWhile(task -> task.status().state() == TaskState.REJECTED)
-                .filter(task -> task.status().pull().stream().allMatch(pull -> isOld && pull.id().equals(service.updateId())))
+                .filter(task -> task.status().pull().stream()
+                        .allMatch(pull -> isOld && pull.id().equals(service.updateId())))
                 .toList();
-        if (rejections.isEmpty() || (!isOld && !head.isEnded() && head.status().state().compareTo(TaskState.READY) >= 0)) {
+        if (rejections.isEmpty()
+                || (!isOld && !head.isEnded() && head.status().state().compareTo(TaskState.READY) >= 0)) {
             return Optional.empty();
         }
         Task last = rejections.getFirst();
@@ -199,11 +202,12 @@ final class ServiceProblems {
         if (!lacksImage && head.pace().crashes() < 2) {
             return Optional.empty();
         }
-        String cause = "%s%s %s: %s".formatted(
-                isOld ? "its old task runs on, because " : "",
-                nodeOf(last).map(Node::hostname).orElse("a node"),
-                lacksImage ? "cannot pull its image" : "rejects its tasks",
-                last.status().err());
+        String cause = "%s%s %s: %s"
+                .formatted(
+                        isOld ? "its old task runs on, because " : "",
+                        nodeOf(last).map(Node::hostname).orElse("a node"),
+                        lacksImage ? "cannot pull its image" : "rejects its tasks",
+                        last.status().err());
         String cure = lacksImage
                 ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
                 : "remove that cause, and run `docker service update --force %s`";
@@ -218,8 +222,11 @@ final class ServiceProblems {
         return service.updateStatus()
                 .flatMap(Service.UpdateStatus::startedAt)
                 .filter(since -> seen.hasLasted(since, START_GRACE))
-                .flatMap(since -> found(service, since,
-                        "its update waits until %s has pulled the image".formatted(nodeOf(old).map(Node::hostname).orElse("")),
+                .flatMap(since -> found(
+                        service,
+                        since,
+                        "its update waits until %s has pulled the image"
+                                .formatted(nodeOf(old).map(Node::hostname).orElse("")),
                         "check that node's connection to the registry, or run `docker service rollback %s`"));
     }
 

@@ -205,7 +205,7 @@ final class VolumeProblems {
                         "check",
                         last.at(),
                         "the backup of volume %s has failed its check: %s".formatted(volume.name(), last.error()),
-                        "remove that cause, make a new backup, and run `panal volume verify %s`"
+                        "remove that cause, or make a new backup if the data is at fault, and run `panal volume verify %s`"
                                 .formatted(volume.name())));
     }
 

@@ -154,6 +154,11 @@ public interface Label {
     /// A shell command that must succeed on the restored copy. Without this label, the service's health check
     /// must.
     Setting<String> BACKUP_CHECK = label("backup.check", COMMAND, DEPLOYER, VOLUME);
+
+    /// With `true`, the [check of another service's backup](backups.md#checks) may run this service on a worker
+    /// that its constraints exclude. That worker then gets its secrets and its backups.
+    Setting<Boolean> BACKUP_CHECK_ANYWHERE =
+            label("backup.check-anywhere", BOOLEAN, DEPLOYER, SERVICE).orElse("false");
     /// The services that must reach a condition before a task starts. `panal stack deploy` writes it from
     /// `depends_on`.
     Setting<Dependencies> DEPENDS_ON = label(

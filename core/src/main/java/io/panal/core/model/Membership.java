@@ -61,9 +61,16 @@ public record Membership(
             List<Condition> conditions,
             boolean pullsEarly) {
 
-        public Report(String host, Optional<Instant> certificateEnd, Optional<LogId> log, String managerAddress, String problem, List<Condition> conditions) {
+        public Report(
+                String host,
+                Optional<Instant> certificateEnd,
+                Optional<LogId> log,
+                String managerAddress,
+                String problem,
+                List<Condition> conditions) {
             this(host, certificateEnd, log, managerAddress, problem, conditions, true);
         }
+
         public Report(
                 String host,
                 Optional<Instant> certificateEnd,

@@ -302,7 +302,11 @@ public record Service(
 
     /// Tells its last update from all others, also from one to the same revision.
     public String updateId() {
-        return revision + "@" + updateStatus.flatMap(UpdateStatus::startedAt).orElse(Instant.EPOCH).toEpochMilli();
+        return revision + "@"
+                + updateStatus
+                        .flatMap(UpdateStatus::startedAt)
+                        .orElse(Instant.EPOCH)
+                        .toEpochMilli();
     }
 
     /// Whether a deployer has ever written it.

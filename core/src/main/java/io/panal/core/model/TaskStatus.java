@@ -100,7 +100,8 @@ public record TaskStatus(
     }
 
     public static TaskStatus of(Instant at, TaskState state, String message) {
-        return new TaskStatus(at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE, Optional.empty());
+        return new TaskStatus(
+                at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE, Optional.empty());
     }
 
     public boolean is(Reason kind) {

@@ -130,7 +130,13 @@ public record Volume(
     /// @param volume the name under which it was saved, or that of the copy
     /// @param snapshot its id; empty for a copy
     /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
-    public record Backup(Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone) {}
+    /// @param together all volumes of a restore that has several transfers; otherwise empty
+    public record Backup(
+            Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone, List<String> together) {
+        public Backup {
+            together = List.copyOf(together);
+        }
+    }
 
     /// How a transfer or a backup has ended.
     public enum Ending {
@@ -273,8 +279,10 @@ public record Volume(
 
     /// @param command the command for `sh -c` in the service's container; empty for its health check
     /// @param revisions the services that may run the command, as they were when it was judged
-    public record Check(String snapshot, String command, List<Id<Revision>> revisions) {
+    /// @param partners the services that those need, in the order of their start; only for the run's origin
+    public record Check(String snapshot, String command, List<Id<Revision>> revisions, List<Id<Revision>> partners) {
         public Check {
+            partners = List.copyOf(partners);
             revisions = List.copyOf(revisions);
         }
 

@@ -1,11 +1,13 @@
 package io.panal.core.sharing;
 
 import io.panal.core.manager.orchestrator.Pulls;
+import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 
@@ -16,7 +18,9 @@ final class Entitlement {
     /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
     /// volume of such a task, or checks its backup. A manager needs all for the swarm's backup.
     static boolean covers(View view, Id<Node> node, String image) {
-        return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && (isOf(view.revisionOf(task), image) || isPulledBeside(task, image, view)))
+        return view.tasksOn(node).stream()
+                        .anyMatch(task -> isToCome(task)
+                                && (isOf(view.revisionOf(task), image) || isPulledBeside(task, image, view)))
                 || view.volumesOn(node).stream()
                         .filter(volume -> volume.transfer()
                                         .filter(transfer -> transfer.target().equals(node))
@@ -24,6 +28,7 @@ final class Entitlement {
                                 || volume.backups().current().isPresent())
                         .flatMap(volume -> VolumeClaims.users(volume.name(), view).stream())
                         .anyMatch(service -> isOf(view.revisions().require(service.revision()), image))
+                || isOfPartner(view, node, image)
                 || (view.nodes().find(node).filter(Node::isManager).isPresent()
                         && NeededImages.of(view).contains(image));
     }
@@ -39,9 +44,21 @@ final class Entitlement {
     }
 
     private static boolean isPulledBeside(Task task, String image, View view) {
-        return view.services().find(task.serviceId())
+        return view.services()
+                .find(task.serviceId())
                 .filter(service -> Pulls.requested(task, service, view).isPresent())
                 .filter(service -> isOf(view.revisions().require(service.revision()), image))
                 .isPresent();
+    }
+
+    private static boolean isOfPartner(View view, Id<Node> node, String image) {
+        return view.volumesOn(node).stream()
+                .filter(volume -> volume.isOwnedBy(node))
+                .flatMap(volume -> volume.backups().current().flatMap(Volume.Run::check).stream())
+                .flatMap(check -> check.partners().stream())
+                .flatMap(id -> view.revisions().find(id).stream())
+                .filter(revision -> isOf(revision, image))
+                .flatMap(revision -> view.services().find(revision.serviceId()).stream())
+                .anyMatch(service -> BackupRuns.mayTry(node, service, view));
     }
 }

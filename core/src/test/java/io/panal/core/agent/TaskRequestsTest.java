@@ -44,7 +44,8 @@ class TaskRequestsTest {
                 Map.of(),
                 "",
                 "",
-                List.of());
+                List.of(),
+                Optional.empty());
         return TaskRequests.of(
                 order,
                 new Id<>("n1"),

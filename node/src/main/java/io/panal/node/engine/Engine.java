@@ -86,7 +86,6 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
-import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.time.Clock;

@@ -16,7 +16,6 @@ import io.panal.images.transfer.Puller;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.sharing.SharedOrigin;
-import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.panal.node.work;
 
 import io.panal.containers.images.ImageSource;
 import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.NamesPlan;
+import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.Assignment;
@@ -11,6 +13,7 @@ import io.panal.core.host.CreateContainer;
 import io.panal.core.model.ContainerSpec;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.network.task.TrialNetworks;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerServices;
 import io.panal.volumes.backup.Trials;
@@ -25,23 +28,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Runs the containers of services as their tasks would run, but without a network and on data from a backup.
+/// Runs the containers of services as their tasks would run, but in private networks and on data from a backup.
 public record TaskTrials(ContainerServices host, ImageSource images, TaskDirectories here) implements Trials {
     /// A database that has just read a dump has much to write.
     private static final Duration GRACE = Duration.ofMinutes(1);
 
     @Override
-    public Running start(List<Assignment> services, Map<String, Path> data) throws IOException, InterruptedException {
-        var trial = new Trial();
-        try {
-            for (Assignment service : services) {
-                trial.start(service, data);
-            }
-            return trial;
-        } catch (IOException | InterruptedException | RuntimeException failed) {
-            trial.close();
-            throw failed;
-        }
+    public Running open(List<Assignment> services) {
+        return new Trial(new TrialNetworks(services));
     }
 
     private final class Trial implements Running {
@@ -53,7 +47,14 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
         private final TaskFiles files =
                 new TaskFiles(here.run().resolve("backups").resolve(ContainerCreation.newId()));
 
-        void start(Assignment order, Map<String, Path> data) throws IOException, InterruptedException {
+        private final TrialNetworks networks;
+
+        Trial(TrialNetworks networks) {
+            this.networks = networks;
+        }
+
+        @Override
+        public String start(Assignment order, Map<String, Path> data) throws IOException, InterruptedException {
             ContainerSpec spec = TaskRequests.container(order);
             String image = images.ensure(TaskImage.of(order));
             CreateContainer task =
@@ -70,13 +71,16 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
                 }
             }
             String id = ContainerCreation.newId();
+            String hostname = task.config().hostname().isEmpty()
+                    ? id.substring(0, 12)
+                    : task.config().hostname();
             var prepared = new ContainerCreation.Prepared(
                     id,
                     "%s.trial.%.12s".formatted(order.service().name(), id),
                     new Owner.Trial(order.service().isConfined()),
                     image,
-                    Optional.empty(),
-                    Optional.empty(),
+                    Optional.of(new NetworkPlan.Joined(networks.attach(order).toString())),
+                    Optional.of(NamesPlan.of(hostname).knowing(networks.hosts(order, hostname))),
                     mounts);
             // An interrupt must not leave a container that nobody knows.
             ids.add(id);
@@ -84,11 +88,7 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
                 var _ = new ContainerCreation(host).create(TaskRequests.ofTrial(task, data.keySet()), prepared);
                 return host.containers().start(id);
             });
-        }
-
-        @Override
-        public List<String> containers() {
-            return List.copyOf(ids);
+            return id;
         }
 
         @Override
@@ -113,6 +113,7 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
         @Override
         public void close() throws IOException {
             boolean _ = SingleUseThread.run(() -> {
+                networks.close();
                 for (String id : ids) {
                     if (host.containers().find(id).isPresent()) {
                         host.containers().removeWithVolumes(id, true);

@@ -310,7 +310,10 @@ public final class TaskWork implements AutoCloseable {
         }
         List<Hook> before = new ArrayList<>();
         for (Hook hook : desired.orElse(Hooks.NONE).preStart()) {
-            before.add(hook.image().isEmpty() ? hook : hook.from(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
+            before.add(
+                    hook.image().isEmpty()
+                            ? hook
+                            : hook.from(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
         }
         return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
     }

@@ -102,7 +102,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
     private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
         return by.backUp(List.of(new VolumeBackups.Part(
-                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0))))
+                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of()))))
                 .getFirst();
     }
 
@@ -112,7 +112,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
     private static Path restored(VolumeBackups by, String volume, String snapshot) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
-        by.restores((_, _) -> {
+        by.restores(_ -> {
                     throw new IOException("no trial");
                 })
                 .restore(
@@ -231,7 +231,7 @@ class VolumeBackupsTest extends OnOneEngine {
         Files.writeString(data.resolve("row"), "production");
         String good = backUp(data, settings).snapshot();
         backups.backUp(List.of(new VolumeBackups.Part(
-                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0))));
+                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of()))));
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
@@ -249,7 +249,7 @@ class VolumeBackupsTest extends OnOneEngine {
             parts.add(new VolumeBackups.Part(
                     data,
                     settings,
-                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes)));
+                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of())));
         }
         backups.backUp(parts);
         backups.backUp(parts);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -129,5 +130,31 @@ class WordPressIT {
         client.during("a reboot", swarm::rebootEverything);
         assertThat(migrations()).isEqualTo("2");
         swarm.awaitNoProblem();
+    }
+
+    /// A directory is a repository of one node, so the check gets a copy of the database's.
+    @Test
+    @Order(9)
+    void theUploadsAreProvenWithTheirDatabase() {
+        client.during("the first uploads", () -> {});
+        swarm.secret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
+        swarm.panal("stack backup --to backups blog");
+        List<String> repositories = Stream.of("blog_db", "blog_web")
+                .map(service -> swarm.place().process(swarm.nodesOf(service).getFirst()))
+                .distinct()
+                .map("/proc/%d/root/var/lib/panal/repository/volumes/"::formatted)
+                .toList();
+        if (repositories.size() > 1) {
+            Commands.run("cp", "-a", repositories.getFirst() + "blog_db", repositories.getLast())
+                    .must();
+        }
+        String check = """
+                php -r 'require "/var/www/html/wp-load.php"; $file = get_posts("post_type=attachment")[0];
+                echo is_file(get_attached_file($file->ID)) ? "found" : "lost";' | grep 'found$'""";
+
+        Ran proof =
+                swarm.place().panal("one", "volume", "verify", "--from", "backups", "--command", check, "blog_uploads");
+
+        assertThat(proof.said()).contains("is proven").doesNotContain("Warning");
     }
 }

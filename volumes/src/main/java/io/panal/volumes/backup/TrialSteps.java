@@ -17,23 +17,27 @@ import java.util.Optional;
 
 /// Loads dumps into the containers of a trial, and finds out whether they can use their data.
 ///
+/// @param ids the only containers that run a command, and whose health counts
 /// @param note see [VolumeCommands#endLeftover]
-record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running trial, DurableFile note) {
+/// @param patience until then a failure may be that of another service which is still starting
+record TrialSteps(
+        Containers containers, VolumeCommands commands, List<String> ids, DurableFile note, Deadline patience) {
     /// A database may have to recover first.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     /// Then a healthy service has had its chance.
     private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
 
     void load(Path data, String command, Path dump) throws IOException, InterruptedException {
-        repeat(() -> commands.load(data, command, dump, note));
+        repeat(() -> commands.admitting(ids).load(data, command, dump, note));
     }
 
     /// @param command empty for the health checks
     void check(Path data, String command) throws IOException, InterruptedException {
         if (!command.isEmpty()) {
-            repeat(() -> commands.check(data, command, note));
+            repeat(() -> commands.admitting(ids).check(data, command, note));
         } else if (all().stream()
                 .allMatch(container -> container.plan().host().health().isEmpty())) {
             throw new IOException(
@@ -41,6 +45,11 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
         } else {
             repeat(this::requireHealth);
         }
+    }
+
+    /// Returns at once for containers without a health check.
+    void awaitHealth() throws IOException, InterruptedException {
+        repeat(this::requireHealth);
     }
 
     private void requireHealth() throws IOException {
@@ -51,7 +60,7 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
                         .findFirst()
                         .map(probe -> ": " + probe.summary())
                         .orElse("");
-                throw new IOException("%s does not become healthy with this data and without a network%s"
+                throw new IOException("%s does not become healthy with this data in a private network%s"
                         .formatted(container.plan().name(), said));
             }
         }
@@ -66,12 +75,16 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
                 work.run();
                 return;
             } catch (IOException failed) {
+                if (!patience.isOver()) {
+                    restartEnded();
+                    continue;
+                }
                 List<Container> running = all().stream()
                         .filter(container -> container.state().isRunning())
                         .toList();
                 if (running.isEmpty()) {
                     throw new IOException(
-                            "its service ends at once with this data and without a network" + lastWords(), failed);
+                            "its service ends at once with this data in a private network" + lastWords(), failed);
                 }
                 healthy = running.stream().allMatch(container -> is(container, Health.Status.HEALTHY))
                         ? healthy
@@ -86,6 +99,16 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
         }
     }
 
+    /// Many programs end if their database does not answer yet, and rely on the swarm to start them again.
+    private void restartEnded() throws IOException, InterruptedException {
+        Thread.sleep(RESTART_DELAY);
+        for (Container container : all()) {
+            if (!container.state().isRunning()) {
+                boolean _ = containers.start(container.id());
+            }
+        }
+    }
+
     private static boolean is(Container container, Health.Status status) {
         return container.state().isRunning()
                 && container
@@ -95,9 +118,7 @@ record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running
     }
 
     private List<Container> all() {
-        return trial.containers().stream()
-                .flatMap(id -> containers.find(id).stream())
-                .toList();
+        return ids.stream().flatMap(id -> containers.find(id).stream()).toList();
     }
 
     private String lastWords() throws IOException {

@@ -7,17 +7,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Runs services without any network, on data that is no volume yet.
+/// Runs services on data that is no volume yet. They reach each other as in the swarm, and nothing else.
 public interface Trials {
-    /// Creates and starts their containers.
-    ///
-    /// @param data the directories to mount, by the names of the volumes that they stand for
-    Running start(List<Assignment> services, Map<String, Path> data) throws IOException, InterruptedException;
+    /// @param services all that may be started
+    Running open(List<Assignment> services) throws IOException;
 
     /// Closing removes the containers with all that they have written elsewhere.
     interface Running extends Closeable {
-        /// Their ids.
-        List<String> containers();
+        /// Creates and starts a service's container.
+        ///
+        /// @param data the directories to mount, by the names of the volumes that they stand for
+        /// @return its id
+        String start(Assignment service, Map<String, Path> data) throws IOException, InterruptedException;
 
         /// Stops them as their services would be stopped.
         ///

@@ -238,6 +238,7 @@ public final class VolumeBackups {
                 Backup.METHOD + piece.method().name().toLowerCase(Locale.ROOT),
                 Backup.BYTES + sizeBytes));
         all.stream().filter(other -> !other.equals(part)).forEach(other -> tags.add(Backup.COMPANION + other.name()));
+        tags.addAll(part.order().tags());
         try (Workplace _ = piece.work()) {
             return new Saved(
                     limited(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)), "", sizeBytes);

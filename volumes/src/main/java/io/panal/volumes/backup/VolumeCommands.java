@@ -43,13 +43,24 @@ final class VolumeCommands {
     private final Containers containers;
     private final VolumeUsers users;
     private final Duration silence;
+    private final List<String> admitted;
 
     /// @param silence how long a command may go on without output. Loading has no limit, because it prints nothing for
     ///   hours
     VolumeCommands(Containers containers, VolumeUsers users, Duration silence) {
+        this(containers, users, silence, List.of());
+    }
+
+    private VolumeCommands(Containers containers, VolumeUsers users, Duration silence, List<String> admitted) {
+        this.admitted = admitted;
         this.silence = silence;
         this.containers = containers;
         this.users = users;
+    }
+
+    /// The same for those containers of a trial for which the leader has judged the commands.
+    VolumeCommands admitting(List<String> ids) {
+        return new VolumeCommands(containers, users, silence, ids);
     }
 
     /// A command with its streams.
@@ -128,10 +139,11 @@ final class VolumeCommands {
     }
 
     /// Whoever wrote a label may not be allowed into the volume's other containers. The leader chooses a trial's.
-    private static boolean mayRun(Container container, Path data, Run run) {
+    private boolean mayRun(Container container, Path data, Run run) {
         var origin = container.plan().origin();
         return origin.owner() instanceof Owner.Trial
-                || origin.hostConfig().files().mounts().stream()
+                ? admitted.contains(container.id())
+                : origin.hostConfig().files().mounts().stream()
                         .filter(mount -> mount.source().equals(Volumes.nameOf(data)))
                         .anyMatch(mount -> VolumeSettings.of(mount.volumeLabels())
                                 .text(run.label())

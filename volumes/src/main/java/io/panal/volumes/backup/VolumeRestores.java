@@ -8,6 +8,7 @@ import io.panal.core.text.Sizes;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.time.Deadline;
 import io.panal.volumes.transfer.Progress;
 import io.panal.volumes.transfer.Space;
 import java.io.IOException;
@@ -15,16 +16,22 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Fetches backups for this node, to replace a volume or to try them. An interrupt cancels a call.
 public final class VolumeRestores {
     private static final String DATA = VolumeBackups.DATA;
     private static final String DUMP = VolumeBackups.DUMP;
+
+    /// A needed service may have no health check, or one that passes before it listens.
+    private static final Duration PARTNER_START = Duration.ofSeconds(45);
 
     private final Containers containers;
     private final VolumeCommands commands;
@@ -71,8 +78,10 @@ public final class VolumeRestores {
     private void load(VolumeOrder.Trial loader, Path staging) throws IOException, InterruptedException {
         Path data = staging.resolve(DATA);
         try (Workplace work = Workplace.in(root, commands);
-                Trials.Running trial = trials.start(loader.services(), Map.of(loader.volume(), data))) {
-            new TrialSteps(containers, commands, trial, work.note()).load(data, loader.load(), staging.resolve(DUMP));
+                Trials.Running trial = trials.open(loader.services())) {
+            new Attempt(work, trial, Map.of(loader.volume(), data))
+                    .start(loader.services())
+                    .load(data, loader.load(), staging.resolve(DUMP));
             List<String> others = trial.stop();
             if (!others.isEmpty() && !loader.isAlone()) {
                 throw new IOException(
@@ -85,44 +94,125 @@ public final class VolumeRestores {
 
     /// Restores the backups of one moment beside their volumes, tries them, and removes all again.
     ///
+    /// @return what the trial had to do without; empty if nothing
     /// @throws IOException if they are of no use, with the reason
-    public void verify(List<VolumeOrder.Check> checks) throws IOException, InterruptedException {
+    public String verify(List<VolumeOrder.Check> checks) throws IOException, InterruptedException {
         VolumeOrder.Check tried = checks.stream()
                 .filter(check -> !check.trial().services().isEmpty())
                 .findFirst()
                 .orElseThrow(
                         () -> new IOException(
                                 "no service may run the check: give the labels io.panal.backup.load and .check to the same service, and try again"));
-        try (Workplace work = Workplace.in(root, commands)) {
-            Map<String, Path> data = new LinkedHashMap<>();
+        List<Assignment> services = checks.stream()
+                .flatMap(check -> check.trial().services().stream())
+                .distinct()
+                .toList();
+        List<VolumeOrder.Partner> partners = checks.stream()
+                .flatMap(check -> check.partners().stream())
+                .filter(partner -> !services.contains(partner.service()))
+                .toList();
+        List<String> gaps = new ArrayList<>(
+                checks.stream().flatMap(check -> check.gaps().stream()).toList());
+        try (Workplace work = Workplace.in(root, commands);
+                Trials.Running trial = trials.open(
+                        Stream.concat(services.stream(), partners.stream().map(VolumeOrder.Partner::service))
+                                .toList())) {
+            var attempt = new Attempt(work, trial, Map.of());
             for (VolumeOrder.Check check : checks) {
-                Path staging = Files.createDirectory(
-                        work.path().resolve("of-" + check.source().volume()));
-                unpackBeside(check, staging);
-                data.put(check.source().volume(), staging.resolve(DATA));
+                attempt.restore(
+                        new VolumeOrder.Copy(check.source(), check.trial().load()));
             }
             if (FileTrees.sizeBytes(work.path()) == 0) {
                 throw new IOException(
                         "the snapshot has no data: check that the service keeps its data where the volume is mounted");
             }
-            List<Assignment> services = checks.stream()
-                    .flatMap(check -> check.trial().services().stream())
+            for (VolumeOrder.Partner partner : partners) {
+                attempt.join(partner).ifPresent(gaps::add);
+            }
+            try {
+                TrialSteps steps = attempt.start(services);
+                attempt.load(new VolumeOrder.Copy(tried.source(), tried.trial().load()), steps);
+                steps.check(attempt.dataOf(tried.source()), tried.command());
+            } catch (IOException failed) {
+                // The gaps come first: they are the likely cause, and a long text is cut.
+                throw gaps.isEmpty()
+                        ? failed
+                        : new IOException(String.join("; ", gaps) + "; then " + failed.getMessage(), failed);
+            }
+        }
+        return String.join("; ", gaps);
+    }
+
+    /// One trial with the data that it has so far.
+    private final class Attempt {
+        private final Workplace work;
+        private final Trials.Running trial;
+        private final Map<String, Path> data;
+        private Deadline patience = Deadline.after(Duration.ZERO);
+
+        Attempt(Workplace work, Trials.Running trial, Map<String, Path> data) {
+            this.work = work;
+            this.trial = trial;
+            this.data = new LinkedHashMap<>(data);
+        }
+
+        void restore(VolumeOrder.Copy copy) throws IOException, InterruptedException {
+            Path staging = Files.createDirectories(
+                    work.path().resolve("of-" + copy.source().volume()));
+            unpackBeside(copy, staging);
+            data.put(copy.source().volume(), staging.resolve(DATA));
+        }
+
+        Path dataOf(VolumeOrder.FromBackup source) {
+            return Objects.requireNonNull(data.get(source.volume()));
+        }
+
+        TrialSteps start(List<Assignment> services) throws IOException, InterruptedException {
+            List<String> ids = new ArrayList<>();
+            for (Assignment service : services) {
+                ids.add(trial.start(service, data));
+            }
+            return new TrialSteps(containers, commands, ids, work.note(), patience);
+        }
+
+        void load(VolumeOrder.Copy copy, TrialSteps steps) throws IOException, InterruptedException {
+            Path dump = dataOf(copy.source()).resolveSibling(DUMP);
+            if (Files.exists(dump)) {
+                steps.load(dataOf(copy.source()), copy.load(), dump);
+            }
+        }
+
+        /// Starts a needed service on its own backups. The check decides whether it can do without.
+        ///
+        /// @return why it does not run
+        Optional<String> join(VolumeOrder.Partner partner) throws InterruptedException {
+            List<VolumeOrder.Copy> copies = partner.copies().stream()
+                    .filter(copy -> !data.containsKey(copy.source().volume()))
                     .distinct()
                     .toList();
-            try (Trials.Running trial = trials.start(services, data)) {
-                var steps = new TrialSteps(containers, commands, trial, work.note());
-                Path first = Objects.requireNonNull(data.get(tried.source().volume()));
-                if (Files.exists(first.resolveSibling(DUMP))) {
-                    steps.load(first, tried.trial().load(), first.resolveSibling(DUMP));
+            String step = "could not get its backup, which needs a repository that this node reaches too";
+            try {
+                for (VolumeOrder.Copy copy : copies) {
+                    restore(copy);
                 }
-                steps.check(first, tried.command());
+                step = "did not run";
+                TrialSteps steps = start(List.of(partner.service()));
+                for (VolumeOrder.Copy copy : copies) {
+                    load(copy, steps);
+                }
+                steps.awaitHealth();
+                patience = Deadline.after(PARTNER_START);
+                return Optional.empty();
+            } catch (IOException failed) {
+                return Optional.of(
+                        "%s %s (%s)".formatted(partner.service().service().name(), step, failed.getMessage()));
             }
         }
     }
 
-    private void unpackBeside(VolumeOrder.Check check, Path staging) throws IOException, InterruptedException {
-        RepositorySeries.Found found = find(check.source());
-        if (isDump(found.backup()) && check.trial().load().isEmpty()) {
+    private void unpackBeside(VolumeOrder.Copy copy, Path staging) throws IOException, InterruptedException {
+        RepositorySeries.Found found = find(copy.source());
+        if (isDump(found.backup()) && copy.load().isEmpty()) {
             throw noLoader(found.backup());
         }
         FileStore disk = Files.getFileStore(staging);

@@ -102,10 +102,10 @@ final class BackupJobs {
                                 id, result.snapshot(), result.notice(), Optional.of(result.sizeBytes())));
             }
         } else {
-            restores.verify(checks);
+            String gaps = restores.verify(checks);
             checks.forEach(check -> saved.put(
                     check.source().volume(),
-                    new VolumeReports.Saved(id, check.source().snapshot(), "", Optional.empty())));
+                    new VolumeReports.Saved(id, check.source().snapshot(), gaps, Optional.empty())));
         }
         return saved.values().iterator().next();
     }

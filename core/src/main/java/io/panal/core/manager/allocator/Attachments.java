@@ -41,7 +41,7 @@ public final class Attachments {
                 .findFirst();
     }
 
-    static List<Id<Network>> namedBy(ServiceSpec spec, View view) {
+    public static List<Id<Network>> namedBy(ServiceSpec spec, View view) {
         if (spec.desiredNetworks().isEmpty()) {
             return List.of();
         }

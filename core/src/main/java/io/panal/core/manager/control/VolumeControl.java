@@ -93,6 +93,24 @@ final class VolumeControl {
     }
 
     private static Response restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
+        if (restore.others().isEmpty()) {
+            return restore(volume, restore, List.of(), turn);
+        }
+        List<VolumeRequest.Restore> parts =
+                Stream.concat(Stream.of(restore), restore.others().stream()).toList();
+        List<String> together =
+                parts.stream().flatMap(VolumeRequest.Restore::sources).toList();
+        for (VolumeRequest.Restore part : parts) {
+            Response response = restore(named(part.source(), turn), part, together, turn);
+            if (!(response instanceof Response.Done)) {
+                parts.forEach(begun -> Transfers.abort(Volume.Outcome.cancelled(begun.id(), turn.now(), ""), turn));
+                return response;
+            }
+        }
+        return begun(restore.id());
+    }
+
+    private static Response restore(Volume volume, VolumeRequest.Restore restore, List<String> together, Turn turn) {
         View view = turn.view();
         Volume saved = view.volumeNamed(restore.source()).orElse(volume);
         Optional<Secret> secret = BackupRuns.repository(restore.repository(), saved, view);
@@ -109,10 +127,12 @@ final class VolumeControl {
                                         .map(Secret::id),
                                 name,
                                 snapshot,
-                                false)));
+                                false,
+                                together)));
         sources.put(
                 volume.name(),
-                new Volume.Backup(secret.map(Secret::id), restore.source(), restore.snapshot(), restore.isAlone()));
+                new Volume.Backup(
+                        secret.map(Secret::id), restore.source(), restore.snapshot(), restore.isAlone(), together));
         return replace(volume, new Replacement(restore.id(), restore.target(), sources), turn);
     }
 
@@ -124,7 +144,9 @@ final class VolumeControl {
                             .formatted(volume.name()));
         }
         Map<String, Volume.Backup> sources = new TreeMap<>();
-        adopt.copies().forEach((name, copy) -> sources.put(name, new Volume.Backup(Optional.empty(), copy, "", true)));
+        adopt.copies()
+                .forEach((name, copy) ->
+                        sources.put(name, new Volume.Backup(Optional.empty(), copy, "", true, List.of())));
         return replace(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
     }
 

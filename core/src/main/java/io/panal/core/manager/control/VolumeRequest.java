@@ -3,8 +3,10 @@ package io.panal.core.manager.control;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a user asks of a pinned volume.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -24,6 +26,7 @@ public sealed interface VolumeRequest {
     /// @param snapshot its id
     /// @param companions the snapshots of the same moment, by the volumes that are restored with it
     /// @param isAlone as in [io.panal.core.model.Volume.Backup]
+    /// @param others restores of further volumes, each into its source; all succeed together, or none does
     record Restore(
             String id,
             Optional<Id<Node>> target,
@@ -31,8 +34,22 @@ public sealed interface VolumeRequest {
             String source,
             String snapshot,
             Map<String, String> companions,
-            boolean isAlone)
-            implements VolumeRequest {}
+            boolean isAlone,
+            List<Restore> others)
+            implements VolumeRequest {
+        public Restore {
+            others = List.copyOf(others);
+        }
+
+        public Restore withOthers(List<Restore> next) {
+            return new Restore(id, target, repository, source, snapshot, companions, isAlone, next);
+        }
+
+        /// The names under which its snapshots were saved, without those of the others.
+        public Stream<String> sources() {
+            return Stream.concat(Stream.of(source), companions.keySet().stream());
+        }
+    }
 
     /// Replaces it by a copy that a node has. The volume need not exist.
     ///

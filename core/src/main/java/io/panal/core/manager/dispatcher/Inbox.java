@@ -233,7 +233,8 @@ final class Inbox {
                         news.message(),
                         Optional.of(TaskStatus.Reason.OTHER),
                         news.containerStatus(),
-                        news.portStatus(), news.pull())
+                        news.portStatus(),
+                        news.pull())
                 : news;
     }
 

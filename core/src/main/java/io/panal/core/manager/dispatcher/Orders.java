@@ -129,7 +129,7 @@ final class Orders {
                 revision.registryAuth(),
                 revision.managerDigest(),
                 claims(task, view),
- service.flatMap(known -> Pulls.requested(task, known, view)));
+                service.flatMap(known -> Pulls.requested(task, known, view)));
     }
 
     private static List<Assignment.Claim> claims(Task task, View view) {

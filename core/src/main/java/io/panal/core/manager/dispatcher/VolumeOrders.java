@@ -15,8 +15,8 @@ import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.Repositories;
+import io.panal.core.volume.SecretTags;
 import io.panal.core.volume.VolumeClaims;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -48,7 +48,7 @@ final class VolumeOrders {
 
     private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.Common common) {
         if (volume.isOwnedBy(node)) {
-            return Optional.of(ownership(volume, node, common));
+            return Optional.of(ownership(volume, common));
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
         return volume.home().former().stream()
@@ -59,7 +59,7 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(previous.isMoved()));
     }
 
-    private static VolumeOrder.Own ownership(Volume volume, Id<Node> node, Orders.Common common) {
+    private static VolumeOrder.Own ownership(Volume volume, Orders.Common common) {
         View view = common.view();
         return new VolumeOrder.Own(
                 volume.condition().state(),
@@ -72,25 +72,33 @@ final class VolumeOrders {
                         .map(move ->
                                 new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
                 volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
-                volume.backups()
-                        .current()
-                        .flatMap(run -> run.check()
-                                .map(check -> new VolumeOrder.Check(
-                                        run.id(),
-                                        new VolumeOrder.FromBackup(
-                                                content(run.repository(), volume.name(), view),
-                                                volume.name(),
-                                                check.snapshot()),
-                                        check.command(),
-                                        new VolumeOrder.Trial(
-                                                writers(
-                                                        volume.name(),
-                                                        service -> check.admits(service) && mayLoad(service, run, view),
-                                                        node,
-                                                        common),
-                                                volume.name(),
-                                                load(volume.name(), view),
-                                                true)))));
+                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))));
+    }
+
+    private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.Common common) {
+        View view = common.view();
+        Id<Node> node = volume.owner().orElseThrow();
+        List<Assignment> writers =
+                writers(volume.name(), service -> check.admits(service) && mayLoad(service, run, view), node, common);
+        var partners = new TrialPartners(run, node, common);
+        check.partners().stream()
+                .flatMap(id -> view.revisions().find(id).stream())
+                .flatMap(revision -> view
+                        .services()
+                        .find(revision.serviceId())
+                        .filter(service -> service.revision().equals(revision.id()))
+                        .stream())
+                .filter(service -> writers.stream()
+                        .noneMatch(writer -> writer.service().id().equals(service.id())))
+                .forEach(partners::add);
+        return new VolumeOrder.Check(
+                run.id(),
+                new VolumeOrder.FromBackup(
+                        content(run.repository(), volume.name(), view), volume.name(), check.snapshot()),
+                check.command(),
+                new VolumeOrder.Trial(writers, volume.name(), load(volume.name(), view), true),
+                partners.admitted(),
+                partners.gaps());
     }
 
     private static VolumeOrder.Backup backup(Volume volume, Volume.Run run, View view) {
@@ -102,7 +110,11 @@ final class VolumeOrders {
                 content(run.repository(), volume.name(), view),
                 view.cluster().map(Repositories::author).orElse(""),
                 VolumeSettings.of(labelled).keep(),
-                volume.backups().plausibleBytes());
+                volume.backups().plausibleBytes(),
+                view.secrets()
+                        .find(run.repository())
+                        .map(repository -> new SecretTags(repository, volume.name()).of(view))
+                        .orElse(List.of()));
     }
 
     private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {
@@ -161,9 +173,7 @@ final class VolumeOrders {
             if (!isAdmitted.test(service)) {
                 continue;
             }
-            var origin = new Task.Origin(service.id(), user.slots().getFirst(), service.revision(), 0);
-            Task task = Task.created(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
-                    .boundTo(node);
+            Task task = TrialPartners.task(service, user.slots().getFirst(), node, view);
             boolean writes = VolumeClaims.uses(task, view).stream()
                     .anyMatch(use -> use.name().equals(volume) && use.isWritable());
             byRank.computeIfAbsent((writes ? 0 : 2) + (service.jobStatus().isEmpty() ? 0 : 1), _ -> new ArrayList<>())
@@ -200,7 +210,7 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static String content(Id<Secret> secret, String volume, View view) {
+    static String content(Id<Secret> secret, String volume, View view) {
         return view.secrets()
                 .find(secret)
                 .map(found -> Repositories.ofVolume(found, volume))

@@ -40,10 +40,15 @@ public final class Pulls {
         }
         List<TaskImage> present = images(service, view.revisionOf(task));
         List<TaskImage> missing = images(service, view.revisions().require(service.revision())).stream()
-                .filter(image -> present.stream().noneMatch(known -> known.reference().equals(image.reference())
-                        && known.managerDigest().equals(image.managerDigest())))
+                .filter(image -> present.stream()
+                        .noneMatch(known -> known.reference().equals(image.reference())
+                                && known.managerDigest().equals(image.managerDigest())))
                 .toList();
-        return missing.isEmpty() || task.nodeId().flatMap(view.nodes()::find).filter(node -> mayPull(node, service)).isEmpty()
+        return missing.isEmpty()
+                        || task.nodeId()
+                                .flatMap(view.nodes()::find)
+                                .filter(node -> mayPull(node, service))
+                                .isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Assignment.Pull(service.updateId(), missing));
     }
@@ -55,11 +60,14 @@ public final class Pulls {
 
     /// The failure that keeps a running task from being replaced.
     static Optional<TaskStatus.Pull> failure(Task task, Service service, View view) {
-        return holds(task, service, view) ? result(task, service).filter(pull -> !pull.error().isEmpty()) : Optional.empty();
+        return holds(task, service, view)
+                ? result(task, service).filter(pull -> !pull.error().isEmpty())
+                : Optional.empty();
     }
 
     private static boolean holds(Task task, Service service, View view) {
-        return task.status().state() == TaskState.RUNNING && requested(task, service, view).isPresent();
+        return task.status().state() == TaskState.RUNNING
+                && requested(task, service, view).isPresent();
     }
 
     private static Optional<TaskStatus.Pull> result(Task task, Service service) {

@@ -4,12 +4,12 @@ import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Order;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
-import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
@@ -92,7 +92,8 @@ final class Updater {
     static boolean mayStopFirst(Service service) {
         return configuration(service, stage(service)).order() != Order.START_FIRST
                 || !service.spec().hostPorts().isEmpty()
-                || service.spec().mounts().stream().anyMatch(mount -> mount.type().equals("volume"));
+                || service.spec().mounts().stream()
+                        .anyMatch(mount -> mount.type().equals("volume"));
     }
 
     /// Whether some of the service's slots need an update.
@@ -223,7 +224,8 @@ final class Updater {
     /// A node repeats a failed pull while the update goes on. If that succeeds, the slot gets another turn.
     private boolean isStillRefused(Slot slot, Task rejection) {
         return rejection.origin().revision().equals(service.revision())
-                && slot.desired().stream().anyMatch(old -> Pulls.failure(old, service, view).isPresent());
+                && slot.desired().stream()
+                        .anyMatch(old -> Pulls.failure(old, service, view).isPresent());
     }
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
@@ -507,6 +509,7 @@ final class Updater {
     }
 
     private static String named(Task failed) {
-        return failed.id() + (failed.status().isFailedPull() ? ": " + failed.status().err() : "");
+        return failed.id()
+                + (failed.status().isFailedPull() ? ": " + failed.status().err() : "");
     }
 }

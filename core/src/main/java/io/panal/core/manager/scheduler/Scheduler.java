@@ -73,7 +73,9 @@ public final class Scheduler {
         for (var group : waiting.entrySet()) {
             turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
             Need need = Need.of(turn.view().revisions().require(group.getKey()));
-            group.getValue().stream().filter(task -> task.nodeId().isPresent()).forEach(task -> confirm(task, task.nodeId(), need));
+            group.getValue().stream()
+                    .filter(task -> task.nodeId().isPresent())
+                    .forEach(task -> confirm(task, task.nodeId(), need));
             List<Task> homeless = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
@@ -84,7 +86,8 @@ public final class Scheduler {
         }
     }
 
-    /// Gives a service's only task the node that has pulled for it, because nothing would serve during another pull.
+    /// Gives a service's only task the node that has pulled for it, because nothing would serve during another
+    /// pull.
     private boolean staysWithImage(Task task, Need need) {
         View view = turn.view();
         Optional<Node> node = Succession.pulledBy(task, view)
@@ -179,9 +182,8 @@ public final class Scheduler {
 
     /// A task whose node is decided, as in a global service, only waits for room there.
     private void confirm(Task task, Optional<Id<Node>> place, Need need) {
-        Optional<Candidate> assigned = place
-                .flatMap(at -> turn.view().nodes().find(at))
-                .map(node -> Candidate.of(node, need, turn.view()));
+        Optional<Candidate> assigned =
+                place.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
         if (assigned.isEmpty() || !turn.takes(task)) {
             return;
         }

@@ -20,7 +20,9 @@ public final class Succession {
     /// one. Other resources may become free later, and the old task serves until then.
     public static boolean needsPlaceOf(Task predecessor, Task waiting, View view) {
         Need need = Need.of(view.revisionOf(waiting));
-        return need.reserved().needsPortOf(Reservation.of(view.revisionOf(predecessor)).ports())
+        return need.reserved()
+                        .needsPortOf(
+                                Reservation.of(view.revisionOf(predecessor)).ports())
                 && fitsAfter(predecessor, need, view);
     }
 
@@ -44,8 +46,12 @@ public final class Succession {
 
     /// The stopping or stopped task whose node has pulled the images for a service's only task.
     static Optional<Task> pulledBy(Task waiting, View view) {
-        Optional<Service> service = view.services().find(waiting.serviceId()).filter(found -> found.spec().replicas() == 1);
-        return service.flatMap(found -> view.tasksIn(found.id(), waiting.origin().slot(), "").stream()
+        Optional<Service> service = view.services()
+                .find(waiting.serviceId())
+                .filter(found -> found.spec().replicas() == 1);
+        return service.flatMap(found -> view
+                .tasksIn(found.id(), waiting.origin().slot(), "")
+                .stream()
                 .filter(task -> task.isAssigned() && !task.status().isFailedPull())
                 .max(Comparator.comparing(task -> task.meta().createdAt()))
                 .filter(last -> !last.isDesired()

@@ -1,8 +1,10 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
+import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.TaskState;
@@ -70,9 +72,7 @@ public final class BackupRuns {
             return reason;
         }
         for (Volume each : all) {
-            Optional<Volume.Check> check = asked.check()
-                    .map(command -> check(
-                            volume, each.backups().lastGood().orElseThrow().result(), command, view));
+            Optional<Volume.Check> check = asked.check().map(command -> check(volume, each, command, view));
             Id<Secret> repositoryId = repository(asked.repository(), each, view)
                     .or(() -> secret)
                     .orElseThrow()
@@ -85,16 +85,32 @@ public final class BackupRuns {
     }
 
     /// Whoever gives a command may enter the present services of this volume, but not always its companions'.
-    private static Volume.Check check(Volume volume, String snapshot, String requested, View view) {
+    private static Volume.Check check(Volume volume, Volume tried, String requested, View view) {
         String labelled = requested.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : "";
         return new Volume.Check(
-                snapshot,
+                tried.backups().lastGood().orElseThrow().result(),
                 requested.isEmpty() ? labelled : requested,
                 view.servicesMounting(volume.name()).stream()
                         .filter(service ->
                                 !VolumeClaims.lacksCommand(service, volume.name(), Label.BACKUP_CHECK, labelled))
                         .map(Service::revision)
-                        .toList());
+                        .toList(),
+                tried.name().equals(volume.name())
+                        ? NeededServices.of(volume.name(), view).stream()
+                                .map(Service::revision)
+                                .toList()
+                        : List.of());
+    }
+
+    /// Whether a node may get a service that its check needs. Constraints keep secrets and data from some workers.
+    public static boolean mayTry(Id<Node> node, Service partner, View view) {
+        return partner.spec().settings().value(Label.BACKUP_CHECK_ANYWHERE)
+                || view.nodes()
+                        .find(node)
+                        .filter(found -> found.actsAsManager()
+                                || Constraint.allMatch(
+                                        Constraint.of(partner.spec().taskTemplate()), found))
+                        .isPresent();
     }
 
     /// A check takes the volumes of the last good backup.

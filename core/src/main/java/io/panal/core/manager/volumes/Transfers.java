@@ -150,10 +150,27 @@ public final class Transfers {
             return;
         }
         Volume.Transfer transfer = volumes.getFirst().transfer().orElseThrow();
-        boolean isDone = volumes.stream()
+        List<String> together = together(transfer);
+        List<Volume> all = together.isEmpty()
+                ? volumes
+                : together.stream()
+                        .flatMap(name -> view.volumeNamed(name).stream())
+                        .toList();
+        Optional<Volume> left = all.stream()
+                .filter(volume -> volume.transfer()
+                        .filter(other -> together(other).equals(together))
+                        .isEmpty())
+                .findFirst();
+        if (left.isPresent() || all.size() < together.size()) {
+            abort(outcomeWithout(left, transfer, turn), turn);
+            return;
+        }
+        boolean isDone = all.stream()
                 .allMatch(volume -> volume.transfer().orElseThrow().progress().isDone());
-        Optional<String> failure =
-                failure(volumes, transfer, view).or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
+        Optional<String> failure = all.stream()
+                .flatMap(volume -> failure(volume, view).stream())
+                .findFirst()
+                .or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
         if (failure.isPresent()) {
             abort(
                     new Volume.Outcome(
@@ -164,23 +181,44 @@ public final class Transfers {
         switch (transfer.phase()) {
             case COPYING -> {
                 if (isDone
-                        && volumes.stream()
+                        && all.stream()
                                 .allMatch(volume -> volume.backups().current().isEmpty())) {
-                    enter(volumes, Volume.Phase.STOPPING, turn);
+                    enter(all, Volume.Phase.STOPPING, turn);
                     advance(id, turn);
                 }
             }
             case STOPPING -> {
-                if (volumes.stream().allMatch(volume -> isStopped(volume, view))) {
-                    stopped(volumes, transfer, turn);
+                if (all.stream().allMatch(volume -> isStopped(volume, view))) {
+                    stopped(all, transfer, turn);
                 }
             }
             case FINISHING -> {
                 if (isDone) {
-                    commit(volumes, transfer, turn);
+                    commit(volumes, turn);
                 }
             }
         }
+    }
+
+    private static List<String> together(Volume.Transfer transfer) {
+        return transfer.backup().map(Volume.Backup::together).orElse(List.of());
+    }
+
+    /// The end of a restore after that of another volume which was to be restored with it.
+    private static Volume.Outcome outcomeWithout(Optional<Volume> left, Volume.Transfer transfer, Turn turn) {
+        Optional<Volume.Outcome> cause =
+                left.flatMap(volume -> volume.transfers().last());
+        String target = transfer.target().value();
+        if (cause.filter(last -> last.ending() == Volume.Ending.CANCELLED).isPresent()) {
+            return Volume.Outcome.cancelled(transfer.id(), turn.now(), target);
+        }
+        String error = "%s could not be restored with it: %s"
+                .formatted(
+                        left.map(Volume::name).orElse("another volume"),
+                        cause.filter(Volume.Outcome::isFailed)
+                                .map(Volume.Outcome::error)
+                                .orElse("try again"));
+        return new Volume.Outcome(transfer.id(), turn.now(), error, target);
     }
 
     /// A restore does not wait for a node that is lost: the user has decided that its data no longer counts.
@@ -192,34 +230,35 @@ public final class Transfers {
 
     private static void stopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         if (transfer.backup().isPresent()) {
-            commit(volumes, transfer, turn);
+            commit(volumes, turn);
         } else {
             enter(volumes, Volume.Phase.FINISHING, turn);
         }
     }
 
-    private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
-        Node target = turn.view().nodes().require(transfer.target());
-        volumes.forEach(volume -> turn.put(volume.handedOver(target, turn.now())));
+    private static void commit(List<Volume> volumes, Turn turn) {
+        View view = turn.view();
+        for (Volume volume : volumes) {
+            turn.put(volume.handedOver(
+                    view.nodes().require(volume.transfer().orElseThrow().target()), turn.now()));
+        }
     }
 
     private static boolean isUp(Optional<Id<Node>> node, View view) {
         return node.flatMap(view.nodes()::find).filter(found -> !found.isDown()).isPresent();
     }
 
-    private static Optional<String> failure(List<Volume> volumes, Volume.Transfer transfer, View view) {
+    private static Optional<String> failure(Volume volume, View view) {
+        Volume.Transfer transfer = volume.transfer().orElseThrow();
         if (!isUp(Optional.of(transfer.target()), view)) {
             return Optional.of("the target %s went down: try again when it is back, or choose another node"
                     .formatted(VolumeWaits.hostname(transfer.target(), view)));
         }
         return transfer.backup().isPresent()
+                        || (isUp(volume.owner(), view) && volume.condition().state() == Volume.State.PRESENT)
                 ? Optional.empty()
-                : volumes.stream()
-                        .filter(volume -> !isUp(volume.owner(), view)
-                                || volume.condition().state() != Volume.State.PRESENT)
-                        .findFirst()
-                        .map(volume -> "the source %s went down or lost volume %s: try again when it is back"
-                                .formatted(volume.home().hostname(), volume.name()));
+                : Optional.of("the source %s went down or lost volume %s: try again when it is back"
+                        .formatted(volume.home().hostname(), volume.name()));
     }
 
     /// What has changed since the move began, so that its services could not run on the target.

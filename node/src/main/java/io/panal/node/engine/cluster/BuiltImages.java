@@ -15,7 +15,6 @@ import io.panal.images.manifest.Platform;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.node.host.ContainerCreation;
-import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.SwarmBackups;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -49,10 +48,7 @@ public final class BuiltImages {
     /// @param isInRegistry gets a name, and the image with its login
     /// @param scratch a directory that is cleared at the daemon's start
     public BuiltImages(
-            LocalImages local,
-            ImageSource nodes,
-            BiPredicate<Reference, TaskImage> isInRegistry,
-            Path scratch) {
+            LocalImages local, ImageSource nodes, BiPredicate<Reference, TaskImage> isInRegistry, Path scratch) {
         this.local = local;
         this.nodes = nodes;
         this.isInRegistry = isInRegistry;

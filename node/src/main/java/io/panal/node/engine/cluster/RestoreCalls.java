@@ -9,6 +9,7 @@ import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
+import io.panal.core.volume.SecretTags;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -20,6 +21,7 @@ import io.panal.volumes.backup.Restic;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,24 +78,49 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                         .toList());
     }
 
+    /// `with` names further volumes, as `NAME` or `NAME=SNAPSHOT` between commas. `Others` answers for them.
     private Object restore(Call call) throws IOException, InterruptedException {
         String name = call.name("name");
         String source =
                 call.query().text("source").isEmpty() ? name : call.query().text("source");
         boolean isAlone = call.query().isSet("only") || !source.equals(name);
         VolumeSnapshots repository = repository(call);
-        VolumeSnapshots.Choice choice = repository.choose(source, call.query().text("snapshot"));
-        Map<String, String> companions = isAlone ? Map.of() : repository.companions(name, choice.backup());
-        String id = Ids.fresh();
-        Optional<Id<Node>> reader = repository.reader().map(Node::id);
+        List<Planned> all =
+                new ArrayList<>(List.of(plan(repository, source, call.query().text("snapshot"), isAlone)));
+        for (String other : call.query().text("with").split(",", -1)) {
+            String[] words = (other + "=").split("=", -1);
+            if (!other.isEmpty()
+                    && !isAlone
+                    && all.stream().flatMap(part -> part.request().sources()).noneMatch(words[0]::equals)) {
+                all.add(plan(repository, words[0], words[1], false));
+            }
+        }
+        Planned first = all.removeFirst();
         submit(
                 name,
-                new VolumeRequest.Restore(
-                        id, reader, repository.asked(), source, choice.backup().id(), companions, isAlone));
-        ObjectNode response = JsonBodies.object().put("ID", id);
+                first.request().withOthers(all.stream().map(Planned::request).toList()));
+        first.response()
+                .putArray("Others")
+                .addAll(all.stream().map(Planned::response).toList());
+        return first.response();
+    }
+
+    private record Planned(VolumeRequest.Restore request, ObjectNode response) {}
+
+    private static Planned plan(VolumeSnapshots repository, String source, String snapshot, boolean isAlone)
+            throws IOException, InterruptedException {
+        VolumeSnapshots.Choice choice = repository.choose(source, snapshot);
+        Map<String, String> companions = isAlone ? Map.of() : repository.companions(source, choice.backup());
+        String id = Ids.fresh();
+        Optional<Id<Node>> reader = repository.reader().map(Node::id);
+        var request = new VolumeRequest.Restore(
+                id, reader, repository.asked(), source, choice.backup().id(), companions, isAlone, List.of());
+        var tags = new SecretTags(repository.secret(source), source);
+        ObjectNode response = JsonBodies.object().put("ID", id).put("Name", source);
         response.set("Snapshot", BackupCalls.shown(choice.backup()));
         choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.shown(newer)));
-        return response.set("Companions", Codec.JSON.tree(companions.keySet()));
+        tags.changedSince(choice.backup().tags(), repository.view()).forEach(response.putArray("ChangedSecrets")::add);
+        return new Planned(request, response.set("Companions", Codec.JSON.tree(companions.keySet())));
     }
 
     private void submit(String name, VolumeRequest request) throws IOException {

@@ -42,7 +42,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         return secret(volume).spec().name();
     }
 
-    private Secret secret(String name) throws HttpRefusal {
+    Secret secret(String name) throws HttpRefusal {
         if (!Volumes.isName(name)) {
             throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
         }

@@ -1,0 +1,186 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// `stack backup`, `verify` and `restore`: those of `volume` for all pinned volumes of a stack.
+public final class StackBackups {
+    private static final String OPTIONS = """
+            --%s string   Secret with the repository's settings (default: the label io.panal.backup.to)
+            -q, --quiet   Suppress progress output
+            """;
+
+    private StackBackups() {}
+
+    public static Subcommand backup() {
+        var usage = CommandUsage.of(
+                "panal stack backup",
+                "[OPTIONS] STACK",
+                "Back up the volumes of a stack, one after the other",
+                OPTIONS.formatted("to"),
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(
+                usage, (arguments, session) -> each(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
+    }
+
+    public static Subcommand verify() {
+        var usage = CommandUsage.of(
+                "panal stack verify",
+                "[OPTIONS] STACK",
+                "Try the last backup of each volume of a stack, with the services that it needs",
+                OPTIONS.formatted("from"),
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(
+                usage,
+                (arguments, session) -> each(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
+    }
+
+    public static Subcommand restore() {
+        var usage = CommandUsage.of(
+                "panal stack restore",
+                "[OPTIONS] STACK [VOLUME=SNAPSHOT...]",
+                "Replace all volumes of a stack by their last good backups, at one moment",
+                OPTIONS.formatted("from"),
+                CommandUsage.Arity.SOME);
+        return new Subcommand.Leaf(usage, StackBackups::restore);
+    }
+
+    /// One volume's failure does not keep the others from their turn.
+    private static int each(Operation operation, String repository, Arguments arguments, Session session)
+            throws CommandFailure, IOException {
+        String kind = operation == Operation.VOLUME_BACKUP ? "Backup" : "Check";
+        String last = "Last" + kind + ".ID";
+        List<String> failures = new ArrayList<>();
+        for (JsonObject volume : volumes(arguments.operand(0), repository, session)) {
+            String name = volume.text("Name");
+            // It has had its turn beside another volume of its task.
+            if (!VolumeCommands.volume(session.engine(), name).text(last).equals(volume.text(last))) {
+                continue;
+            }
+            if (!hasRepository(volume, repository)) {
+                session.err().println("Warning: volume %s names no repository, and is left out.".formatted(name));
+                continue;
+            }
+            try {
+                new VolumeBackup(name, arguments, session, kind)
+                        .run(RequestPath.of(operation, name).with("repository", repository));
+            } catch (RefusedException | CommandFailure failed) {
+                failures.add(name + ": " + failed.getMessage());
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", failures));
+        }
+        return 0;
+    }
+
+    private static int restore(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<JsonObject> volumes = volumes(arguments.operand(0), arguments.text("from"), session);
+        List<Map.Entry<String, String>> snapshots =
+                new ArrayList<>(snapshots(volumes, arguments).entrySet());
+        Map.Entry<String, String> first = snapshots.removeFirst();
+        JsonObject begun = session.engine()
+                .post(
+                        RequestPath.of(Operation.VOLUME_RESTORE, first.getKey())
+                                .with("snapshot", first.getValue())
+                                .with("repository", arguments.text("from"))
+                                .with(
+                                        "with",
+                                        snapshots.stream()
+                                                .map(other -> other.getKey() + "=" + other.getValue())
+                                                .collect(Collectors.joining(","))),
+                        null);
+        Set<String> ids = new HashSet<>(Set.of(VolumeRestore.announce(first.getKey(), begun, session)));
+        begun.trees("Others").forEach(other -> ids.add(VolumeRestore.announce(other.text("Name"), other, session)));
+        for (JsonObject volume : volumes(arguments.operand(0), arguments.text("from"), session)) {
+            String name = volume.text("Name");
+            if (ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID"))) {
+                continue;
+            }
+            if (snapshots.stream().anyMatch(other -> other.getKey().equals(name))) {
+                session.engine().post(RequestPath.of(Operation.VOLUME_CANCEL, first.getKey()), null);
+                throw CommandFailure.because(
+                        "a manager is too old to restore volumes together: upgrade it, or run `panal volume restore` for each");
+            }
+            session.err()
+                    .println("Warning: volume %s has no backup in a known repository, and stays as it is."
+                            .formatted(name));
+        }
+        new TransferWatch(session, first.getKey(), ids, "restore", arguments.isOn("quiet")).await();
+        return 0;
+    }
+
+    /// The user's choices come first, because a snapshot decides those of its companions.
+    ///
+    /// @return by volume; an empty text means its last good backup
+    private static Map<String, String> snapshots(List<JsonObject> volumes, Arguments arguments) throws CommandFailure {
+        Map<String, String> snapshots = new LinkedHashMap<>();
+        for (String choice :
+                arguments.operands().subList(1, arguments.operands().size())) {
+            String[] words = choice.split("=", 2);
+            if (words.length < 2
+                    || volumes.stream().noneMatch(volume -> volume.text("Name").equals(words[0]))) {
+                throw CommandFailure.because(
+                        "\"%s\" is not VOLUME=SNAPSHOT with a volume of this stack: see `panal volume ls`"
+                                .formatted(choice));
+            }
+            snapshots.put(words[0], words[1]);
+        }
+        // A new swarm knows no backup at all.
+        boolean knowsNone = volumes.stream().noneMatch(volume -> volume.has("LastGoodBackup"));
+        for (JsonObject volume : volumes) {
+            if (hasRepository(volume, knowsNone || volume.has("LastGoodBackup") ? arguments.text("from") : "")) {
+                snapshots.putIfAbsent(volume.text("Name"), "");
+            }
+        }
+        return snapshots;
+    }
+
+    /// Those that name a repository come first.
+    private static List<JsonObject> volumes(String stack, String repository, Session session)
+            throws CommandFailure, IOException {
+        Set<String> services = session.engine().list(Operation.SERVICE_LIST).stream()
+                .filter(service -> stack.equals(service.strings("Spec.Labels").get(Deployment.STACK)))
+                .map(service -> service.text("Spec.Name"))
+                .collect(Collectors.toSet());
+        List<JsonObject> volumes = session.engine().list(Operation.VOLUME_LIST).stream()
+                .filter(volume -> isOf(stack, services, volume))
+                .sorted(Comparator.comparing(volume -> !hasRepository(volume, "")))
+                .toList();
+        if (volumes.stream().noneMatch(volume -> hasRepository(volume, repository))) {
+            throw CommandFailure.because(
+                    "stack %s has no pinned volume with a repository: see `panal volume ls`, and the label %s"
+                            .formatted(stack, Label.BACKUP_TO.key()));
+        }
+        return volumes;
+    }
+
+    /// An external volume counts if only this stack mounts it. One that the running stack has dropped does not.
+    private static boolean isOf(String stack, Set<String> services, JsonObject volume) {
+        List<String> users = volume.texts("Services");
+        boolean isLabelled = stack.equals(volume.strings("Labels").get(Deployment.STACK));
+        return users.isEmpty() ? isLabelled && services.isEmpty() : isLabelled || services.containsAll(users);
+    }
+
+    private static boolean hasRepository(JsonObject volume, String requested) {
+        return !requested.isEmpty() || volume.strings("Labels").containsKey(Label.BACKUP_TO.key());
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.core.manager.dispatcher;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.manager.volumes.BackupRuns;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Collects the orders for the services that run beside those of a checked volume, and notes what is left out.
+final class TrialPartners {
+    /// A node's orders may have many checks, each with its own copy of these files.
+    private static final long FILE_CHARACTERS_MAX = 1 << 20;
+
+    private final Volume.Run run;
+    private final Id<Node> node;
+    private final Orders.Common common;
+    private final View view;
+    private final List<VolumeOrder.Partner> admitted = new ArrayList<>();
+    private final List<String> gaps = new ArrayList<>();
+    private long fileCharacters;
+
+    TrialPartners(Volume.Run run, Id<Node> node, Orders.Common common) {
+        this.run = run;
+        this.node = node;
+        this.common = common;
+        view = common.view();
+    }
+
+    /// A task that is never stored. It has its service's names in each overlay, but no address.
+    static Task task(Service service, int slot, Id<Node> node, View view) {
+        List<Task.Attachment> networks = Attachments.namedBy(service.spec(), view).stream()
+                .map(view.networks()::require)
+                .filter(network -> !network.isOfNode())
+                .map(network ->
+                        new Task.Attachment(network.id(), List.of(), Attachments.aliases(service.spec(), network)))
+                .toList();
+        var origin = new Task.Origin(service.id(), slot, service.revision(), 0);
+        return Task.created(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
+                .boundTo(node)
+                .allocated(networks, Instant.EPOCH);
+    }
+
+    void add(Service service) {
+        String name = service.spec().name();
+        if (!BackupRuns.mayTry(node, service, view)) {
+            gaps.add(
+                    "the constraints of %1$s keep it off this worker: if it may have that service's secrets and data, run `docker service update --label-add %2$s=true %1$s`"
+                            .formatted(name, Label.BACKUP_CHECK_ANYWHERE.key()));
+            return;
+        }
+        Task task = task(service, 1, node, view);
+        Optional<Assignment> order = Orders.assignment(task, TaskState.RUNNING, common);
+        long characters = order.stream()
+                .flatMap(found -> found.files().values().stream())
+                .mapToLong(String::length)
+                .sum();
+        if (order.isEmpty() || fileCharacters + characters > FILE_CHARACTERS_MAX) {
+            gaps.add("the secrets and configs of %s are too large for a check".formatted(name));
+            return;
+        }
+        fileCharacters += characters;
+        List<VolumeOrder.Copy> copies = new ArrayList<>();
+        for (VolumeUse use : VolumeClaims.desired(task, view)) {
+            copy(use)
+                    .ifPresentOrElse(
+                            copies::add,
+                            () -> gaps.add(
+                                    "%s had no data, because its volume has no backup: run `panal volume backup %s`"
+                                            .formatted(name, use.name())));
+        }
+        admitted.add(new VolumeOrder.Partner(order.get(), copies));
+    }
+
+    private Optional<VolumeOrder.Copy> copy(VolumeUse use) {
+        return view.volumeNamed(use.name())
+                .flatMap(volume -> volume.backups().lastGood().map(last -> {
+                    Id<Secret> repository = BackupRuns.repository("", volume, view)
+                            .map(Secret::id)
+                            .orElse(run.repository());
+                    return new VolumeOrder.Copy(
+                            new VolumeOrder.FromBackup(
+                                    VolumeOrders.content(repository, use.name(), view), use.name(), last.result()),
+                            VolumeSettings.of(use.labels()).text(Label.BACKUP_LOAD));
+                }));
+    }
+
+    List<VolumeOrder.Partner> admitted() {
+        return admitted;
+    }
+
+    List<String> gaps() {
+        return gaps;
+    }
+}

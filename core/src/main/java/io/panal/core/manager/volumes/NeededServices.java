@@ -1,0 +1,98 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.access.Stacks;
+import io.panal.core.manager.allocator.Attachments;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Service;
+import io.panal.core.store.View;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Finds the services without which those of a volume cannot show that its backup is good.
+///
+/// The stock client drops `depends_on`, so a name also counts where it stands like an address.
+final class NeededServices {
+    private static final int SERVICES_MAX = 16;
+
+    /// Of one service's settings and configs together.
+    private static final int CHARACTERS_MAX = 1 << 16;
+
+    /// Finds `db` in `DB_HOST=db`, `//db`, `user@db` and `db:5432`, but not in `DB_NAME=db`.
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?i)(?:(?:host|hostname|server|addr|address|url|uri|endpoint)s?\\W{1,6}|@|//|-h\\s?)(?=([\\w.-]{1,100}+))|(?<![\\w.-])([\\w.-]{1,100}+)[: ]\\d");
+
+    private final View view;
+    private final Set<Id<Service>> visited = new TreeSet<>();
+    private final List<Service> found = new ArrayList<>();
+
+    private NeededServices(View view) {
+        this.view = view;
+    }
+
+    /// @return each after those that it needs; only services of their stacks that they reach, and no jobs
+    static List<Service> of(String volume, View view) {
+        var search = new NeededServices(view);
+        view.servicesMounting(volume).stream().limit(SERVICES_MAX).forEach(search::visit);
+        return search.found;
+    }
+
+    private void visit(Service asker) {
+        Set<String> names = addresses(asker);
+        for (Id<Network> id : Attachments.namedBy(asker.spec(), view)) {
+            Network network = view.networks().require(id);
+            for (Service other : view.servicesIn(network)) {
+                boolean isNeeded = !network.isOfNode()
+                        && !other.id().equals(asker.id())
+                        && other.jobStatus().isEmpty()
+                        && Stacks.of(other, view).equals(Stacks.of(asker, view))
+                        && (names.contains(other.spec().name())
+                                || Attachments.aliases(other.spec(), network).stream()
+                                        .anyMatch(names::contains));
+                if (isNeeded && visited.size() < SERVICES_MAX && visited.add(other.id())) {
+                    visit(other);
+                    found.add(other);
+                }
+            }
+        }
+    }
+
+    private Set<String> addresses(Service service) {
+        Set<String> names =
+                new TreeSet<>(service.spec().extensions().dependsOn().keySet());
+        Matcher address = ADDRESS.matcher(service.spec()
+                .taskTemplate()
+                .containerSpec()
+                .map(this::settings)
+                .orElse(""));
+        while (address.find()) {
+            names.add(address.group(address.start(1) < 0 ? 2 : 1).replaceFirst("^tasks\\.", ""));
+        }
+        return names;
+    }
+
+    private String settings(ContainerSpec spec) {
+        var text = new StringBuilder(String.join("\n", spec.env()));
+        List<String> check =
+                spec.healthcheck().map(ContainerSpec.HealthConfig::test).orElse(List.of());
+        for (List<String> words : List.of(spec.command(), spec.args(), check)) {
+            text.append('\n').append(String.join(" ", words));
+        }
+        for (ContainerSpec.ConfigReference reference : spec.configs()) {
+            view.configs()
+                    .find(new Id<>(reference.configId()))
+                    .map(config -> config.spec().data())
+                    .filter(data -> text.length() + data.length() < CHARACTERS_MAX)
+                    .ifPresent(data -> text.append('\n')
+                            .append(new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8)));
+        }
+        return text.substring(0, Math.min(text.length(), CHARACTERS_MAX));
+    }
+}

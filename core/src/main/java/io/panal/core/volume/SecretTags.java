@@ -1,0 +1,70 @@
+package io.panal.core.volume;
+
+import io.panal.core.Hashes;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Secret;
+import io.panal.core.store.View;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The tags by which a snapshot tells whether the secrets of its volume's services have changed.
+///
+/// Each has an HMAC of a secret's content. Its key is derived from the repository's password and stays on the
+/// managers, so not even a node that reads the snapshot can test a guess.
+public record SecretTags(Secret repository, String volume) {
+    private static final Pattern TAG = Pattern.compile("secret=([\\w.-]{1,255}):([0-9a-f]{32})");
+    private static final int SECRETS_MAX = 64;
+
+    /// Passwords and keys are smaller, and the leader must not spend its time on large files.
+    private static final int CHARACTERS_MAX = 1 << 14;
+
+    public List<String> of(View view) {
+        return mounted(view)
+                .limit(SECRETS_MAX)
+                .map(secret -> "secret=%s:%s".formatted(secret.spec().name(), sum(secret)))
+                .toList();
+    }
+
+    /// The former names of the secrets whose contents the services no longer have. Before they are deployed, the
+    /// secrets with those names count.
+    public List<String> changedSince(List<String> tags, View view) {
+        List<String> present = mounted(view).map(this::sum).toList();
+        return tags.stream()
+                .map(TAG::matcher)
+                .filter(Matcher::matches)
+                .limit(SECRETS_MAX)
+                .filter(tag -> view.servicesMounting(volume).isEmpty()
+                        ? view.secretNamed(tag.group(1))
+                                .filter(secret -> !sum(secret).equals(tag.group(2)))
+                                .isPresent()
+                        : !present.contains(tag.group(2)))
+                .map(tag -> tag.group(1))
+                .toList();
+    }
+
+    private Stream<Secret> mounted(View view) {
+        return view.servicesMounting(volume).stream()
+                .flatMap(service -> service.spec().taskTemplate().containerSpec().stream())
+                .flatMap(container -> container.secrets().stream())
+                .map(ContainerSpec.SecretReference::secretId)
+                .distinct()
+                .flatMap(id -> view.secrets().find(new Id<>(id)).stream())
+                .filter(secret -> secret.spec().data().length() <= CHARACTERS_MAX);
+    }
+
+    private String sum(Secret secret) {
+        String file = new String(Base64.getDecoder().decode(repository.spec().data()), StandardCharsets.UTF_8);
+        // Without a password no backup succeeds, and the node gets nothing that depends on the secret.
+        return Repositories.derived(file, "secrets/" + volume)
+                .lines()
+                .filter(line -> line.matches(Repositories.PASSWORD + "=[0-9a-f]+"))
+                .findFirst()
+                .map(key -> Hashes.hmacHex(key, secret.spec().data()).substring(0, 32))
+                .orElse("");
+    }
+}

@@ -1,0 +1,116 @@
+package io.panal.network.task;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Task;
+import io.panal.kernel.netlink.Links;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.OpenDescriptor;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Stands in for the overlays of services that try a backup: a bridge for each, in a namespace without a way out.
+///
+/// Only descriptors and containers hold the namespaces, so a killed daemon leaves no mount behind.
+public final class TrialNetworks implements Closeable {
+    private static final int MTU = 1500;
+    private static final int PREFIX = 24;
+    private static final int NUMBER_MAX = 250;
+
+    private final List<Assignment> services;
+    private final List<Id<Network>> networks;
+    private final List<OpenDescriptor> namespaces = new ArrayList<>();
+
+    public TrialNetworks(List<Assignment> services) {
+        this.services = List.copyOf(services);
+        networks =
+                services.stream().flatMap(TrialNetworks::networksOf).distinct().toList();
+    }
+
+    /// Makes the namespace of one of the services.
+    ///
+    /// @return its path
+    public Path attach(Assignment service) throws IOException {
+        if (Math.max(services.size(), networks.size()) > NUMBER_MAX) {
+            throw new IOException("a trial has room for %d services and networks".formatted(NUMBER_MAX));
+        }
+        OpenDescriptor bridges = namespaces.isEmpty() ? create() : namespaces.getFirst();
+        OpenDescriptor created = create();
+        try (Netlink outside = Netlink.route(named(bridges));
+                Netlink inside = Netlink.route(named(created))) {
+            inside.send(Links.up("lo"));
+            int count = 0;
+            for (Id<Network> network : networksOf(service).toList()) {
+                String bridge = "bridge" + networks.indexOf(network);
+                if (Links.find(outside, bridge).isEmpty()) {
+                    outside.send(Links.bridge(bridge, MTU));
+                }
+                InetAddress address = address(service, network);
+                String port = bridge + "-" + services.indexOf(service);
+                var link = new Links.NamespaceLink(
+                        "eth" + count++, HexFormat.ofDelimiter(":").formatHex(Links.macOf(address)));
+                outside.send(
+                        Links.vethPair(port, Links.required(outside, bridge).index(), MTU, link, created),
+                        Links.up(port));
+                int index = Links.required(inside, link.name()).index();
+                inside.send(Routes.addAddress(index, address, PREFIX), Links.up(index));
+            }
+        }
+        return named(created).path();
+    }
+
+    /// The lines of a service's `/etc/hosts`: itself, and the services that share a network with it.
+    public List<String> hosts(Assignment service, String hostname) {
+        List<String> lines = new ArrayList<>();
+        for (Id<Network> network : networksOf(service).toList()) {
+            lines.add(address(service, network).getHostAddress() + " " + hostname);
+            for (Assignment other : services) {
+                other.attachments().stream()
+                        .filter(attachment -> attachment.network().equals(network))
+                        .flatMap(attachment ->
+                                Stream.concat(Stream.of(other.service().name()), attachment.aliases().stream()))
+                        .filter(name -> name.matches("[\\w.-]+"))
+                        .forEach(name -> lines.add("%s %s tasks.%2$s"
+                                .formatted(address(other, network).getHostAddress(), name)));
+            }
+        }
+        return lines;
+    }
+
+    private static Stream<Id<Network>> networksOf(Assignment service) {
+        return service.attachments().stream().map(Task.Attachment::network);
+    }
+
+    private InetAddress address(Assignment service, Id<Network> network) {
+        return InetAddress.ofLiteral("10.0.%d.%d".formatted(networks.indexOf(network), services.indexOf(service) + 2));
+    }
+
+    private OpenDescriptor create() throws IOException {
+        namespaces.add(NetworkNamespace.inTemporary(() -> {
+            KernelSettings.writeHere(List.of(new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0")));
+            return new NetworkNamespace(Path.of("/proc/thread-self/ns/net")).open();
+        }));
+        return namespaces.getLast();
+    }
+
+    private static NetworkNamespace named(OpenDescriptor namespace) {
+        return new NetworkNamespace(
+                Path.of("/proc/%d/fd/%d".formatted(ProcessHandle.current().pid(), namespace.number())));
+    }
+
+    @Override
+    public void close() throws IOException {
+        while (!namespaces.isEmpty()) {
+            namespaces.removeLast().close();
+        }
+    }
+}

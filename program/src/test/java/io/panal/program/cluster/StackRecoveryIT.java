@@ -1,0 +1,155 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// A site and its database on two nodes, deployed by the stock client, with a bad registry and with their backups.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StackRecoveryIT {
+    private static final String STACK = """
+            version: "3.8"
+            services:
+              web:
+                image: busybox
+                command: sh -c 'wget -O /dev/null $$DB_HOST/row && echo first >>/v/file && exec httpd -f -h /v'
+                environment: {DB_HOST: db}
+                stop_signal: KILL
+                healthcheck: {test: "wget -O- $$DB_HOST/row | grep .", interval: 1s, retries: 30}
+                volumes: ["uploads:/v"]
+                ports: [{target: 80, published: 8080, mode: host}]
+                deploy: {placement: {constraints: [node.hostname==two]}, restart_policy: {delay: 1s}, update_config: {monitor: 1s}}
+              db:
+                image: busybox
+                command: sh -c 'test -e /v/row || echo new >/v/row; exec httpd -f -h /v'
+                stop_signal: KILL
+                healthcheck: {test: "wget -O- localhost/row", interval: 1s}
+                volumes: ["db:/v"]
+                secrets: [password]
+                deploy: {placement: {constraints: [node.hostname==one]}, update_config: {monitor: 1s}}
+            volumes:
+              uploads: {labels: {io.panal.backup.to: backups}}
+              db: {labels: {io.panal.backup.to: backups, io.panal.backup.dump: cat /v/row, io.panal.backup.load: cat >/v/row}}
+            secrets:
+              password: {external: true}
+            """;
+
+    private ApplicationSwarm swarm;
+    private Place place;
+
+    @BeforeAll
+    void deploy() throws IOException {
+        swarm = ApplicationSwarm.make("library/busybox");
+        place = swarm.place();
+        swarm.secret("password", "first");
+        swarm.secret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
+        Path file = Files.writeString(place.storage().resolve("site.yaml"), STACK);
+        docker("stack deploy -c " + file + " site").must();
+        Eventually.asserted(() -> assertThat(swarm.nodesOf("site_web")).hasSize(1));
+    }
+
+    @AfterAll
+    void clear() {
+        swarm.close();
+    }
+
+    private Ran docker(String words) {
+        return place.docker("one", words.split(" "));
+    }
+
+    private String in(String service, String script) {
+        return place.docker("one", "exec", service + ".1", "sh", "-c", script).must();
+    }
+
+    /// Runs the last command that a text names.
+    private void cure(String text) {
+        List<String> commands = Pattern.compile("`docker (service update[^`]+)`")
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        docker(commands.getLast()).must();
+    }
+
+    @Test
+    void aRegistryThatRefusesOrHangsStopsNoTask() throws IOException {
+        String serving = in("site_web", "hostname");
+        String image = swarm.registry().image("next:2");
+
+        try (var silent = new ServerSocket(0, 50, InetAddress.getByName(place.host()))) {
+            String hanging = "%s:%d/next".formatted(place.host(), silent.getLocalPort());
+            assertThat(docker(
+                                    "service update --no-resolve-image --update-failure-action rollback --rollback-monitor 1s --image "
+                                            + hanging + " site_web")
+                            .said())
+                    .contains("No such image", "rollback");
+        }
+        assertThat(docker("service update --image " + image + " site_web").said())
+                .contains("update paused", "No such image");
+        assertThat(in("site_web", "hostname")).isEqualTo(serving);
+        Eventually.asserted(() -> assertThat(swarm.panal("service why site_web"))
+                .contains("two cannot pull its image")
+                .doesNotContain("crash loop"));
+
+        docker("pull busybox").must();
+        docker("tag busybox " + image).must();
+        docker("push " + image).must();
+        cure(swarm.panal("service why site_web"));
+        assertThat(in("site_web", "hostname")).isNotEqualTo(serving);
+        assertThat(swarm.panal("service why site_web")).doesNotContain("Problem");
+    }
+
+    @Test
+    void volumesOfTwoNodesAreProvenAndRestoredTogether() {
+        in("site_db", "echo saved >/v/row");
+        swarm.panal("stack backup site");
+        String repository = "/proc/%d/root/var/lib/panal/repository/volumes/";
+        Commands.run(
+                        "cp",
+                        "-a",
+                        repository.formatted(place.process("one")) + "site_db",
+                        repository.formatted(place.process("two")))
+                .must();
+        in("site_db", "echo later >/v/row");
+        in("site_web", "echo later >/v/file");
+
+        String refusal = place.panal("one", "volume", "verify", "site_uploads").said();
+        assertThat(refusal).contains("the check failed", "the constraints of site_db");
+        cure(refusal);
+        String check = "wget -O- db/row | grep saved && ! wget -O- %s:8080/file".formatted(place.address("two"));
+        assertThat(place.panal("one", "volume", "verify", "--command", check, "site_uploads")
+                        .said())
+                .contains("is proven")
+                .doesNotContain("Warning");
+        assertThat(swarm.panal("stack verify site")).contains("site_db is proven", "site_uploads is proven");
+
+        place.inside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv data away")
+                .must();
+        assertThat(place.panal("one", "stack", "restore", "site").said())
+                .contains("the restore failed")
+                .doesNotContain("has changed");
+        assertThat(in("site_db", "cat /v/row")).isEqualTo("later");
+        place.inside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv -T away data")
+                .must();
+
+        swarm.secret("next", "second");
+        docker("service update -d --secret-rm password --secret-add source=next,target=password site_db")
+                .must();
+        Ran restore = place.panal("one", "stack", "restore", "site");
+        restore.must();
+        assertThat(restore.err()).contains("secret password has changed since this snapshot of site_db");
+        assertThat(in("site_web", "cat /v/file; wget -qO- db/row"))
+                .contains("first", "saved")
+                .doesNotContain("later");
+    }
+}
