@@ -1,7 +1,5 @@
 package io.panal.core.sharing;
 
-import io.panal.core.manager.orchestrator.Pulls;
-import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -43,10 +41,10 @@ final class Entitlement {
                 || (!image.isEmpty() && revision.managerDigest().equals(image));
     }
 
+    /// An update pulls its image on the old task's node.
     private static boolean isPulledBeside(Task task, String image, View view) {
         return view.services()
                 .find(task.serviceId())
-                .filter(service -> Pulls.requested(task, service, view).isPresent())
                 .filter(service -> isOf(view.revisions().require(service.revision()), image))
                 .isPresent();
     }
@@ -57,8 +55,6 @@ final class Entitlement {
                 .flatMap(volume -> volume.backups().current().flatMap(Volume.Run::check).stream())
                 .flatMap(check -> check.partners().stream())
                 .flatMap(id -> view.revisions().find(id).stream())
-                .filter(revision -> isOf(revision, image))
-                .flatMap(revision -> view.services().find(revision.serviceId()).stream())
-                .anyMatch(service -> BackupRuns.mayTry(node, service, view));
+                .anyMatch(revision -> isOf(revision, image));
     }
 }

@@ -34,7 +34,7 @@ public final class Pulls {
                 && task.isLive()
                 && !task.origin().revision().equals(service.revision())
                 && Math.min(task.origin().slot(), service.spec().replicas()) <= SLOTS_MAX
-                && Updater.mayStopFirst(service);
+                && Updater.mayStopFirst(task, service, view);
         if (!isAsked) {
             return Optional.empty();
         }

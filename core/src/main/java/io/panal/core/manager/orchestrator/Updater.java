@@ -4,15 +4,16 @@ import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec.Order;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
@@ -89,11 +90,10 @@ final class Updater {
     }
 
     /// A volume or a port of the host may overrule the order start-first.
-    static boolean mayStopFirst(Service service) {
+    static boolean mayStopFirst(Task old, Service service, View view) {
         return configuration(service, stage(service)).order() != Order.START_FIRST
                 || !service.spec().hostPorts().isEmpty()
-                || service.spec().mounts().stream()
-                        .anyMatch(mount -> mount.type().equals("volume"));
+                || VolumeClaims.desired(old, view).stream().anyMatch(VolumeUse::isExclusive);
     }
 
     /// Whether some of the service's slots need an update.

@@ -40,7 +40,12 @@ final class NeededServices {
     /// @return each after those that it needs; only services of their stacks that they reach, and no jobs
     static List<Service> of(String volume, View view) {
         var search = new NeededServices(view);
-        view.servicesMounting(volume).stream().limit(SERVICES_MAX).forEach(search::visit);
+        String stack = Stacks.of(view.volumeNamed(volume).orElseThrow(), view);
+        // A deployer's check must not tell of another stack.
+        view.servicesMounting(volume).stream()
+                .filter(service -> stack.isEmpty() || stack.equals(Stacks.of(service, view)))
+                .limit(SERVICES_MAX)
+                .forEach(search::visit);
         return search.found;
     }
 
