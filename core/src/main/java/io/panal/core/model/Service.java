@@ -317,6 +317,15 @@ public record Service(
                 .isPresent();
     }
 
+    /// Tells its last update from all others, also from one to the same revision.
+    public String updateId() {
+        return revision + "@"
+                + updateStatus
+                        .flatMap(UpdateStatus::startedAt)
+                        .orElse(Instant.EPOCH)
+                        .toEpochMilli();
+    }
+
     /// Whether a deployer has ever written it.
     public boolean isConfined() {
         return deployment.filter(Deployment::isConfined).isPresent();

@@ -1,6 +1,7 @@
 package io.panal.node.engine;
 
 import io.panal.builder.buildkit.Buildkit;
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainersException;
@@ -85,7 +86,6 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
-import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.time.Clock;
@@ -118,7 +118,7 @@ public final class Engine implements Handler, AutoCloseable {
             Volumes volumes,
             SwarmRegistry registry,
             Restic.Setup restic,
-            TaskWork.ImageSource taskImages) {}
+            ImageSource taskImages) {}
 
     private final Router router;
     private final ClusterCalls cluster;

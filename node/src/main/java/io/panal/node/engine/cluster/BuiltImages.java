@@ -2,6 +2,7 @@ package io.panal.node.engine.cluster;
 
 import io.panal.containers.images.ArchiveLoad;
 import io.panal.containers.images.ArchiveSave;
+import io.panal.containers.images.ImageSource;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
@@ -14,7 +15,6 @@ import io.panal.images.manifest.Platform;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.node.host.ContainerCreation;
-import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.SwarmBackups;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -38,7 +38,7 @@ public final class BuiltImages {
     private static final Pattern INSIDE = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
 
     private final LocalImages local;
-    private final TaskWork.ImageSource nodes;
+    private final ImageSource nodes;
     private final BiPredicate<Reference, TaskImage> isInRegistry;
     private final Path scratch;
 
@@ -48,10 +48,7 @@ public final class BuiltImages {
     /// @param isInRegistry gets a name, and the image with its login
     /// @param scratch a directory that is cleared at the daemon's start
     public BuiltImages(
-            LocalImages local,
-            TaskWork.ImageSource nodes,
-            BiPredicate<Reference, TaskImage> isInRegistry,
-            Path scratch) {
+            LocalImages local, ImageSource nodes, BiPredicate<Reference, TaskImage> isInRegistry, Path scratch) {
         this.local = local;
         this.nodes = nodes;
         this.isInRegistry = isInRegistry;
