@@ -2,6 +2,7 @@
 """Measures routes on five machines, beside Traefik as a service of the same swarm.
 
     speed    requests for each second of the proxy's processor time, and its resident memory: TLS, HTTP/1.1, kept connections, 4 kB
+    cost     the rate of one route, the daemon's part of the processor time at that rate, and an idle node; run it on two commits
     guards   needs --traefik: whether both answer alike for the same labels; speed behind a bcrypt password; other clients during a flood
     events   failed POST requests during an update, a rollback, a drain, a new route, a renewal and restarts of daemons
     routes   from a new service's first ready task until all nodes answer for it, alone and among --routes others
@@ -108,6 +109,20 @@ def speed(host="web.test", *words):
     for name, (_, pattern) in PROXIES.items():
         print(f"{host}, {name}: {statistics.median(rates[name]):.0f} requests for each processor second ({', '.join(f'{rate:.0f}' for rate in rates[name])}), "
               f"{usage(NODES[0], pattern)[1]:.0f} MB", flush=True)
+
+
+def cost():
+    node, daemon = NODES[-1], "^[^ ]*java .*Main daemon"
+    counted(wrk(node, 443, "-c8", "-d10s"))
+    before = usage(node, daemon)[0]
+    rates = [counted(wrk(node, 443, "-c8", "-d5s"))[0] / 5 for _ in range(4)]
+    used = usage(node, daemon)[0] - before
+    print(f"{statistics.median(rates):.0f} requests a second; the daemon takes {1e6 * used / 5 / sum(rates):.2f} µs for each, "
+          f"{used / 20 / os.cpu_count():.1%} of the processors", flush=True)
+    time.sleep(5)
+    before = sum(usage(worker, daemon)[0] for worker in NODES[1:])
+    time.sleep(30)
+    print(f"an idle worker's daemon: {1000 * (sum(usage(worker, daemon)[0] for worker in NODES[1:]) - before) / 30 / len(NODES[1:]):.1f} ms a second", flush=True)
 
 
 # By the first label of a host: a middleware's options, and curl's words for each request.
@@ -250,7 +265,7 @@ try:
     until(lambda: docker("service ls -f name=everywhere --format {{.Replicas}}") == "5/5", 1)
     docker("service rm everywhere")
     for step in options.only.split(","):
-        {"speed": speed, "guards": guards, "events": events, "routes": routes}[step]()
+        {"speed": speed, "cost": cost, "guards": guards, "events": events, "routes": routes}[step]()
 except AssertionError:
     print(docker("service ls"), machine("ssh", NODES[0], "tail -n 20 /var/log/panal.log"), sep="\n")
     raise

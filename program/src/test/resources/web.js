@@ -22,6 +22,7 @@ const plain = require('http').createServer({ maxHeaderSize: 65536 }, (request, a
     if (request.url === '/until-done') return (waiting = answer);
     if (request.url === '/done') waiting?.end();
     if (request.url.startsWith('/slow=')) return setTimeout(() => answer.end('slow'), count);
+    if (request.url.includes('/status=')) return answer.writeHead(count).end();
     if (request.url === '/echo') return request.pipe(answer);
     if (request.url === '/drop') return request.resume().on('end', () => request.socket.destroy(void drops++));
     if (request.url === '/drops') return answer.end(String(drops));

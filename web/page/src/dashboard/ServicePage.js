@@ -6,6 +6,7 @@ import { html } from '../parts/html.js';
 import { ofService } from '../picture/actions.js';
 import { reasonOf } from '../picture/reasons.js';
 import { useRoutesOf } from '../routes/Routes.js';
+import { Traffic } from '../routes/Traffic.js';
 import { Scaling } from '../usage/Scaling.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
@@ -46,6 +47,7 @@ function Summary({ cluster, service }) {
     ];
     return html`${cluster.isTroubled(service) && serviceCard(cluster, service, true)}
         <${Facts} of=${facts} />
+        ${routes && html`<${Traffic} cluster=${cluster} service=${service} />`}
         <${Scaling} cluster=${cluster} service=${service} />
         ${(current.length > 0 || !isJob) &&
         html`<${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${current} empty=${say('dashboard.noTasks')} /><//>`}

@@ -10,7 +10,7 @@ import { serviceLinks } from '../volumes/Volumes.js';
 import { say } from '../words.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
-/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, asleep: boolean }} Route */
+/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string, asleep: boolean, requests: number, failed: number }} Route */
 /** @typedef {{ routes: Route[], nodes: { name: string, trouble: string }[] }} All */
 
 /** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<All>} */
@@ -46,6 +46,8 @@ export function Routes({ cluster }) {
         { label: say('routes.service'), value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
         { label: say('routes.port'), isMinor: true, isNumber: true, value: (route) => route.port, cell: (route) => route.port || '–' },
         { label: say('routes.ready'), isMinor: true, isNumber: true, value: (route) => route.ready, cell: (route) => route.ready },
+        { label: say('routes.requests'), isMinor: true, isNumber: true, value: (route) => route.requests, cell: (route) => route.requests },
+        { label: say('routes.failed'), isMinor: true, isNumber: true, value: (route) => route.failed, cell: (route) => route.failed },
         { label: say('routes.issuer'), isMinor: true, value: (route) => route.issuer, cell: (route) => (route.issuer === 'this swarm' ? say('routes.local') : route.issuer || '–') },
         { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10).replaceAll('-', '\u2011') || '–' },
         { label: say('picture.state'), value: (route) => route.trouble, cell: stateOf },

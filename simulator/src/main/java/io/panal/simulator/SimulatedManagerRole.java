@@ -183,7 +183,7 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
-            case ManagerEffect.Measured _, ManagerEffect.SetAside _ -> {}
+            case ManagerEffect.Measured _, ManagerEffect.Counted _, ManagerEffect.SetAside _ -> {}
             case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);

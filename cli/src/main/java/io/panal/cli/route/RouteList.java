@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `route ls`.
@@ -28,10 +31,9 @@ final class RouteList implements Subcommand.Action {
 
     private static final ListKind LISTING = new ListKind(
             "*route.routeContext",
-            "table {{.Name}}\t{{.Service}}\t{{.Port}}\t{{.Ready}}\t{{.Issuer}}\t{{.Expires}}\t{{.Status}}",
-            Map.of(
-                    "Name", "NAME", "Service", "SERVICE", "Port", "PORT", "Ready", "READY", "Issuer", "ISSUER",
-                    "Expires", "EXPIRES", "Status", "STATUS"));
+            "table {{.Name}}\t{{.Service}}\t{{.Port}}\t{{.Ready}}\t{{.Issuer}}\t{{.Expires}}\t{{.Requests}}\t{{.Failed}}\t{{.Time}}\t{{.Status}}",
+            Stream.of("Name", "Service", "Port", "Ready", "Issuer", "Expires", "Requests", "Failed", "Time", "Status")
+                    .collect(Collectors.toMap(field -> field, field -> field.toUpperCase(Locale.ROOT))));
 
     private RouteList() {}
 
@@ -53,6 +55,11 @@ final class RouteList implements Subcommand.Action {
             row.put("Ready", isRoute ? Long.toString(route.number("Ready")) : "");
             row.put("Issuer", route.text("Issuer"));
             row.put("Expires", route.text("End").replaceFirst("T.*", ""));
+            JsonObject recent = route.tree("Traffic.Recent");
+            long requests = recent.number("Requests");
+            row.put("Requests", isRoute ? Long.toString(requests) : "");
+            row.put("Failed", isRoute ? Long.toString(recent.number("Errors") + recent.number("Timeouts")) : "");
+            row.put("Time", requests == 0 ? "-" : recent.number("WaitMillis") / requests + "ms");
             String idle = route.isTrue("Asleep") ? "asleep" : "no task is ready";
             String serving = route.has("End") ? "ok" : "getting a certificate";
             row.put(

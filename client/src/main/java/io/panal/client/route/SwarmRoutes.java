@@ -22,7 +22,8 @@ public final class SwarmRoutes {
 
     /// What the leader and the nodes know.
     ///
-    /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen
+    /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen,
+    ///     and with their [io.panal.core.health.TrafficStatus] as `Traffic`
     /// @param nodes the nodes that do not serve the routes, with `Hostname` and `Problem`
     public record Survey(List<JsonObject> routes, List<JsonObject> nodes) {
         /// A sentence for each of the nodes.
@@ -43,8 +44,23 @@ public final class SwarmRoutes {
             node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
         }
         routes.forEach(route -> route.put("ClosedPort", closed.get(route.text("Name"))));
+        Map<String, JsonObject> traffic = routes.isEmpty() ? Map.of() : traffic(engine);
+        routes.forEach(route -> route.put(
+                "Traffic",
+                traffic.getOrDefault(route.text("Name"), JsonObject.empty()).map()));
         return new Survey(
                 routes, nodes.stream().filter(node -> problem(node).isPresent()).toList());
+    }
+
+    /// By the route's name. Release 0.2.0 has no figures, nor has a swarm that is changing its leader.
+    private static Map<String, JsonObject> traffic(EngineClient engine) throws IOException {
+        try {
+            Map<String, JsonObject> byName = new HashMap<>();
+            engine.list(Operation.ROUTE_TRAFFIC).forEach(route -> byName.put(route.text("Name"), route));
+            return byName;
+        } catch (RefusedException _) {
+            return Map.of();
+        }
     }
 
     private static List<JsonObject> list(EngineClient engine) throws IOException {
@@ -66,7 +82,10 @@ public final class SwarmRoutes {
 
     /// What needs a person's attention; a certificate that is on its way does not, nor a service without tasks.
     public static Optional<String> trouble(JsonObject route, Instant now) {
-        return certificateTrouble(route, now).or(() -> closedPort(route));
+        String failure = route.number("Ready") == 0 ? "" : route.text("Traffic.Failure");
+        return certificateTrouble(route, now)
+                .or(() -> closedPort(route))
+                .or(() -> failure.isEmpty() ? Optional.empty() : Optional.of(failure));
     }
 
     /// Which task does not listen on the route's port.

@@ -103,6 +103,7 @@ public enum Operation {
     ROUTE_LIST("GET /panal/routes", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ROUTE_AUTHORITY("GET /panal/routes/authority", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ROUTE_RENEW("POST /panal/routes/{name}/renew", Right.ADMIN, Subject.NONE, Place.CLUSTER),
+    ROUTE_TRAFFIC("GET /panal/traffic", Right.VIEW, Subject.NONE, Place.HOST),
     ROUTE_PROXIES("GET /panal/proxies", Right.VIEW, Subject.NONE, Place.HOST),
 
     CONTAINER_LIST("GET /containers/json", Right.VIEW, Subject.NONE, Place.HOST),

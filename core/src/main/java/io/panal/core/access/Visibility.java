@@ -122,7 +122,7 @@ public record Visibility(User user, User.Rights rights, View view) {
                         .ifPresent(_ -> withoutValues(json));
                 return object.isPresent();
             }
-            case ROUTE_LIST -> {
+            case ROUTE_LIST, ROUTE_TRAFFIC -> {
                 return view.serviceNamed(json.path("Service").asString(""))
                         .filter(this::sees)
                         .isPresent();

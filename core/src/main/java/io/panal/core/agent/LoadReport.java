@@ -16,11 +16,13 @@ import java.util.TreeMap;
 /// @param withAnonymousFiles ids of services whose task here has files in an anonymous volume
 /// @param connections by the service's id: the TCP connections of its tasks here, which confirm the requests that
 ///     other nodes report. Empty from release 0.2.0
+/// @param traffic the requests of all routes; here, because a leader of 0.2.0 could not read a new message
 public record LoadReport(
         Map<String, Integer> requests,
         Map<String, Integer> millicores,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> withAnonymousFiles,
-        Optional<Map<String, Integer>> connections) {
+        Optional<Map<String, Integer>> connections,
+        Optional<TrafficReport> traffic) {
     public static final LoadReport NONE = new LoadReport(Map.of(), Map.of());
 
     public LoadReport {
@@ -31,7 +33,7 @@ public record LoadReport(
     }
 
     public LoadReport(Map<String, Integer> requests, Map<String, Integer> millicores) {
-        this(requests, millicores, List.of(), Optional.empty());
+        this(requests, millicores, List.of(), Optional.empty(), Optional.empty());
     }
 
     private static Map<String, Integer> checked(Map<String, Integer> loads) {

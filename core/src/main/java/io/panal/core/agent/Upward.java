@@ -108,7 +108,8 @@ public sealed interface Upward {
         }
     }
 
-    /// Comes regularly while a service that scales is awake, and at once when a request waits for one.
+    /// Comes regularly while a service that scales is awake, and at once when a request waits for one. Also every
+    /// few seconds while routes get requests.
     record OfLoad(LoadReport report) implements Upward {
         public OfLoad {
             Objects.requireNonNull(report, "a message about load needs a report");

@@ -4,6 +4,8 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.store.View;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -14,9 +16,14 @@ import java.util.Map;
 /// @param ahead by how much the state's time stamps are ahead of that clock
 /// @param quarantined the services on which the leader's work has failed, each with its exception
 public record Observation(
-        View view, Id<Node> leader, Instant now, Duration ahead, Map<Id<Service>, String> quarantined) {
+        View view,
+        Id<Node> leader,
+        Instant now,
+        Duration ahead,
+        Map<Id<Service>, String> quarantined,
+        Map<RouteTraffic.Key, RouteHistory> traffic) {
     public Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
-        this(view, leader, now, ahead, Map.of());
+        this(view, leader, now, ahead, Map.of(), Map.of());
     }
 
     /// What the clock showed at a time stamp of the state.

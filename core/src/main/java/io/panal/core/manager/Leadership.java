@@ -25,6 +25,8 @@ import io.panal.core.model.Stored;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.traffic.ErrorGate;
+import io.panal.core.traffic.RouteTraffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -67,6 +69,8 @@ final class Leadership {
     private final Sweep sweep;
     private final VolumeSteps volumes = new VolumeSteps();
     private final Scaler scaler = new Scaler();
+    private final RouteTraffic traffic = new RouteTraffic();
+    private final ErrorGate errorGate = new ErrorGate();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
     private int batchChanges;
@@ -208,6 +212,10 @@ final class Leadership {
     void reported(ManagerEvent.LoadReported event, Instant now) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
             scaler.reported(event.node(), event.report(), view, time(now));
+            event.report().traffic().ifPresent(report -> {
+                traffic.reported(report, view, time(now));
+                errorGate.reported(event.node(), report, view, time(now)).forEach(agenda::wake);
+            });
         }
     }
 
@@ -270,6 +278,10 @@ final class Leadership {
     void advance(Instant clock, List<ManagerEffect> effects) {
         Instant now = time(clock);
         dispatcher.watch(view, now);
+        traffic.tick(view, now).ifPresent(routes -> {
+            effects.add(new ManagerEffect.Counted(routes));
+            errorGate.tidy(view);
+        });
         members.next(view, underway.isEmpty() && doubtful.isEmpty(), self, now).ifPresent(effects::add);
         if (underway.isEmpty() && doubtful.isPresent()) {
             if (!doubtful.get().isAfter(now)) {
@@ -304,7 +316,12 @@ final class Leadership {
 
     private void turn(Instant now, List<ManagerEffect> effects) {
         Turn turn = new Turn(
-                view, new Moment(now, time.jumps(), time.ahead()), names, limits.batching(batchChanges), quarantine);
+                view,
+                new Moment(now, time.jumps(), time.ahead()),
+                names,
+                limits.batching(batchChanges),
+                quarantine,
+                errorGate);
         List<Waiting> responses = new ArrayList<>();
         try {
             admit(turn, responses, effects);
@@ -383,6 +400,7 @@ final class Leadership {
         List<Instant> times = new ArrayList<>();
         dispatcher.ordersAt().ifPresent(times::add);
         members.wakeAt().ifPresent(times::add);
+        traffic.wakeAt().ifPresent(times::add);
         if (underway.isEmpty() && doubtful.isPresent()) {
             times.add(doubtful.get());
         } else if (underway.isEmpty()) {

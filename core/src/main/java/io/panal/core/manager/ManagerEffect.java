@@ -8,6 +8,8 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.store.Batch;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
 import java.util.List;
 import java.util.Map;
 
@@ -41,6 +43,9 @@ public sealed interface ManagerEffect {
 
     /// Keep these for clients who ask, in place of the former ones.
     record Measured(Map<Id<Service>, LoadHistory> services) implements ManagerEffect {}
+
+    /// Keep these for clients and for the list of problems, in place of the previous ones.
+    record Counted(Map<RouteTraffic.Key, RouteHistory> routes) implements ManagerEffect {}
 
     /// Log an exception after which the leader goes on.
     record Survived(Quarantine.Fault fault) implements ManagerEffect {}

@@ -108,7 +108,7 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// [restore it on another node](../guides/lost-node.md).
         VOLUMES,
         /// HAProxy does not run on a node, a route has no certificate, or a task does not listen on the
-        /// route's port.
+        /// route's port. Or [a lasting share of its requests](routes.md#requests-and-failures) fails.
         ///
         /// Run `panal route ls`, and look its status up in [Route errors](routes.md#route-errors).
         ROUTES,

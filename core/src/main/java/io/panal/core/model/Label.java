@@ -89,6 +89,11 @@ public interface Label {
     /// The label also holds for routes from Traefik's labels.
     Setting<Boolean> HTTPS_TUNNELS =
             label("https.tunnels", BOOLEAN, DEPLOYER, SERVICE).orElse("false");
+    /// An update [fails](routes.md#updates-that-answer-5xx), and follows its `failure_action`, if the new tasks'
+    /// share of 5xx on the service's routes exceeds that of the old tasks by more than this: `10%`.
+    Setting<Double> UPDATE_MAX_5XX =
+            label("update.max-5xx", ValueType.SHARE, DEPLOYER, SERVICE).visible();
+
     /// The most tasks. Every service that scales needs this label.
     Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
     /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while

@@ -141,6 +141,16 @@ public record ServiceSpec(
             failureAction = failureAction == null ? FailureAction.PAUSE : failureAction;
             order = order == null ? Order.STOP_FIRST : order;
         }
+
+        public UpdateConfig withTimes(Duration otherDelay, Duration otherMonitor) {
+            return new UpdateConfig(
+                    parallelism,
+                    Optional.of(otherDelay),
+                    failureAction,
+                    Optional.of(otherMonitor),
+                    maxFailureRatio,
+                    order);
+        }
     }
 
     /// What to do if too many new tasks fail.

@@ -33,6 +33,8 @@ public record ValueType<T>(String description, String example, String pattern, F
     public static final ValueType<Double> AMOUNT = text(
                     "a number above 0, such as 0.7 or 20", "2", "(?=.*[1-9])[0-9]{0,6}\\.?[0-9]{1,3}")
             .map(Double::valueOf);
+    public static final ValueType<Double> SHARE = text("a share from 1% to 99%", "10%", "[1-9][0-9]?%")
+            .map(text -> Integer.parseInt(text.replace("%", "")) / 100.0);
     public static final ValueType<Duration> DURATION =
             of("a time", "30s", "0|\\+?[0-9.][0-9.nuµμmsh]*[smh]", Durations::parse);
     public static final ValueType<Duration> DELAY = of(

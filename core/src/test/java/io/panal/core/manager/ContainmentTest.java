@@ -79,8 +79,8 @@ class ContainmentTest {
     }
 
     private List<Problem> problems() {
-        return Problems.of(
-                new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO, cluster.quarantined));
+        return Problems.of(new Observation(
+                cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO, cluster.quarantined, Map.of()));
     }
 
     @Test
@@ -221,7 +221,8 @@ class ContainmentTest {
         for (int second = 0; second < 20; second++) {
             for (FakeNode node : cluster.nodes.values()) {
                 Map<String, Integer> load = node.id.equals(WORKER) ? Map.of(web.value(), 1_000_000) : Map.of();
-                var report = new LoadReport(load, load, List.of(), Optional.of(Map.of(web.value(), connections)));
+                var report = new LoadReport(
+                        load, load, List.of(), Optional.of(Map.of(web.value(), connections)), Optional.empty());
                 cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, report));
             }
             cluster.advance(Duration.ofSeconds(1));

@@ -16,6 +16,8 @@ import io.panal.core.model.TaskState;
 import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import io.panal.core.store.View;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +49,7 @@ final class FakeCluster {
     Manager manager = new Manager();
     View view = View.EMPTY;
     Map<Id<Service>, String> quarantined = Map.of();
+    Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
     Consumer<Quarantine.Fault> survived = fault -> {
         throw new AssertionError(fault.subject(), fault.cause());
     };
@@ -248,6 +251,7 @@ final class FakeCluster {
                         });
             case ManagerEffect.Survived(var fault) -> survived.accept(fault);
             case ManagerEffect.SetAside(var services) -> quarantined = services;
+            case ManagerEffect.Counted(var routes) -> traffic = routes;
             case ManagerEffect.EndSession _, ManagerEffect.Measured _, ManagerEffect.OfMembers _ -> {}
         }
     }

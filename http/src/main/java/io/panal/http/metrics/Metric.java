@@ -37,11 +37,20 @@ public enum Metric {
             Type.GAUGE,
             "route service",
             "On managers: expiry of a route's certificate in Unix seconds; 0 if there is none"),
+    PANAL_ROUTE_ERRORS_TOTAL(
+            Type.COUNTER, "route service", "On the leader: a route's requests that got a status of 5xx"),
     PANAL_ROUTE_FAILING(
             Type.GAUGE,
             "route service",
             "On managers: 1 if a route gets no certificate or no new one; panal route ls says why"),
     PANAL_ROUTE_READY_TASKS(Type.GAUGE, "route service", "On managers: number of tasks that get a route's requests"),
+    PANAL_ROUTE_REQUESTS_TOTAL(Type.COUNTER, "route service", "On the leader: a route's requests through all nodes"),
+    PANAL_ROUTE_TIMEOUTS_TOTAL(
+            Type.COUNTER, "route service", "On the leader: a route's requests whose clients gave up without an answer"),
+    PANAL_ROUTE_WAIT_SECONDS_TOTAL(
+            Type.COUNTER,
+            "route service",
+            "On the leader: how long a route's requests have waited for their answers to begin"),
     PANAL_SWARM_HAS_LEADER(
             Type.GAUGE, "", "On managers: 0 if this manager knows no leader, so that nothing can change"),
     PANAL_SWARM_MANAGERS(

@@ -1,5 +1,6 @@
 package io.panal.node.health;
 
+import io.panal.core.health.TrafficStatus;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -22,6 +23,10 @@ public record Diagnosis(String scope, Problem.Subject node, List<Problem> proble
         /// @return JSON; empty if the service does not scale by load
         default byte[] scaling(Id<Service> service) throws IOException, InterruptedException {
             return new byte[0];
+        }
+
+        default List<TrafficStatus> traffic(String service) throws IOException, InterruptedException {
+            return List.of();
         }
 
         /// Has the leader send a test to a receiver of alerts.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.codec.Codec;
+import io.panal.core.health.TrafficStatus;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
@@ -21,14 +22,22 @@ sealed interface HealthQuestion {
 
     record ShowScaling(Id<Service> service) implements HealthQuestion {}
 
+    record ShowTraffic(String service) implements HealthQuestion {}
+
     record TestReceiver(String name) implements HealthQuestion {}
 
     /// @param scaling JSON; empty if the service does not scale
     /// @param isUnderstood always true; release 0.2.0 reads it
     /// @param readsRecords false from release 0.2.0
-    record Reply(List<Problem> problems, String scaling, String error, boolean isUnderstood, boolean readsRecords) {
+    record Reply(
+            List<Problem> problems,
+            String scaling,
+            String error,
+            boolean isUnderstood,
+            boolean readsRecords,
+            List<TrafficStatus> traffic) {
         Reply(List<Problem> problems, String scaling, String error) {
-            this(problems, scaling, error, true, true);
+            this(problems, scaling, error, true, true, List.of());
         }
     }
 
@@ -45,6 +54,7 @@ sealed interface HealthQuestion {
         }
         return switch (this) {
             case ListProblems _ -> read(leader.ask(new byte[0]));
+            case ShowTraffic _ -> reply;
             case TestReceiver(String name) -> read(leader.ask(name.getBytes(UTF_8)));
             case ShowScaling(Id<Service> service) ->
                 leader.ask(("/" + service).getBytes(UTF_8))

@@ -3,6 +3,7 @@ package io.panal.node.health;
 import io.panal.core.codec.Codec;
 import io.panal.core.health.Observation;
 import io.panal.core.health.Problems;
+import io.panal.core.health.TrafficStatus;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -45,6 +46,8 @@ final class LeaderHealth {
         return switch (question) {
             case HealthQuestion.ListProblems _ -> new Reply(Problems.limited(problems()), "", "");
             case HealthQuestion.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
+            case HealthQuestion.ShowTraffic(String service) ->
+                new Reply(List.of(), "", "", true, true, TrafficStatus.all(service, role.observe()));
             case HealthQuestion.TestReceiver(String name) -> new Reply(List.of(), "", test(name));
         };
     }

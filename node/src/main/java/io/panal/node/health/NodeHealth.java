@@ -8,6 +8,7 @@ import io.panal.core.api.Standing;
 import io.panal.core.health.ConditionHistory;
 import io.panal.core.health.LostLeader;
 import io.panal.core.health.Problems;
+import io.panal.core.health.TrafficStatus;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
@@ -250,6 +251,12 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         return askLeader(new HealthQuestion.ShowScaling(service), LEADER_TIMEOUT)
                 .scaling()
                 .getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public List<TrafficStatus> traffic(String service) throws IOException, InterruptedException {
+        return askLeader(new HealthQuestion.ShowTraffic(service), LEADER_TIMEOUT)
+                .traffic();
     }
 
     private HealthQuestion.Reply askLeader(HealthQuestion question, Duration timeout)

@@ -41,6 +41,8 @@ import io.panal.core.model.Voters;
 import io.panal.core.sharing.NodeWord;
 import io.panal.core.store.Batch;
 import io.panal.core.store.View;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.Stopwatch;
@@ -147,6 +149,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private volatile long leadingTerm;
     private volatile Map<Id<Service>, String> quarantined = Map.of();
     private volatile Map<Id<Service>, LoadHistory> loads = Map.of();
+    private volatile Map<RouteTraffic.Key, RouteHistory> traffic = Map.of();
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
     /// A node's session and the orders last sent on it; only the actor's thread sends orders.
@@ -201,6 +204,7 @@ public final class ManagerRuntime implements AutoCloseable {
     void led(long term) {
         leadingTerm = term;
         loads = Map.of();
+        traffic = Map.of();
         quarantined = Map.of();
         LOG.log(
                 INFO,
@@ -419,7 +423,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 self,
                 now,
                 Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)),
-                quarantined);
+                quarantined,
+                isLeading() ? traffic : Map.of());
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -645,6 +650,7 @@ public final class ManagerRuntime implements AutoCloseable {
                                         List.of(fault.cause().getStackTrace())));
             case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.Measured(var services) -> loads = services;
+            case ManagerEffect.Counted(var routes) -> traffic = routes;
             case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));
         }
     }

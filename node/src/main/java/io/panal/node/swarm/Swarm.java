@@ -3,6 +3,7 @@ package io.panal.node.swarm;
 import io.panal.core.api.InitSettings;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
+import io.panal.core.health.Observation;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Cluster;
@@ -94,8 +95,13 @@ public interface Swarm extends Gate.State {
 
     /// @param certificateEnd when this node's certificate expires
     /// @param rootEnd when the swarm's root certificate expires
-    /// @param transactions how long it took to commit changes; only on managers
-    record Measures(String swarmId, Instant certificateEnd, Instant rootEnd, Optional<Histogram> transactions) {}
+    /// @param transactions how long it took to commit changes; only on managers, as is `seen`
+    record Measures(
+            String swarmId,
+            Instant certificateEnd,
+            Instant rootEnd,
+            Optional<Histogram> transactions,
+            Optional<Observation> seen) {}
 
     /// @param state inactive, pending, active, locked or error
     /// @param error why the node cannot work in the swarm; empty if it can

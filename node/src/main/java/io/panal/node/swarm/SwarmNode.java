@@ -238,7 +238,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                     now.details().clusterId(),
                     credentials.certificate().getNotAfter().toInstant(),
                     credentials.roots().getFirst().getNotAfter().toInstant(),
-                    now.manager().map(ManagerRole::transactions));
+                    now.manager().map(ManagerRole::transactions),
+                    now.manager().map(ManagerRole::observe));
         });
     }
 

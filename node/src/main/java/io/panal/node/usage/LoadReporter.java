@@ -34,7 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Tells the leader the load of the services that scale. While all of them sleep, it does nothing.
+/// Tells the leader the load of the services that scale, and the routes' requests. Without either, it does
+/// nothing.
 public final class LoadReporter implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LoadReporter.class.getName());
 
@@ -69,6 +70,7 @@ public final class LoadReporter implements AutoCloseable {
 
     public void start(Consumer<LoadReport> leader) {
         requests.onWaiting(asked::release);
+        requests.traffic().onNews(asked::release);
         thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
     }
 
@@ -110,7 +112,8 @@ public final class LoadReporter implements AutoCloseable {
                             requests.count(desired.counted()),
                             millicores(desired.targets()),
                             withAnonymousFiles(desired.counted()),
-                            Optional.of(connections(desired.counted())));
+                            Optional.of(connections(desired.counted())),
+                            requests.traffic().take());
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.

@@ -38,6 +38,7 @@ class HealthQuestionTest {
 
     private static byte[] leader(byte[] request) {
         return HealthQuestion.respond(request, question -> switch (question) {
+            case HealthQuestion.ShowTraffic _ -> new HealthQuestion.Reply(List.of(), "", "");
             case ListProblems _ -> new Reply(PROBLEMS, "", "");
             case ShowScaling show -> new Reply(List.of(), "scaling of " + show.service(), "");
             case TestReceiver test -> new Reply(List.of(), "", "no " + test.name());
@@ -51,6 +52,8 @@ class HealthQuestionTest {
         assertThat(new ListProblems().askOf(leader).map(Reply::problems)).contains(PROBLEMS);
         assertThat(new ShowScaling(new Id<>("web")).askOf(leader).map(Reply::scaling))
                 .contains("scaling of web");
+        assertThat(new HealthQuestion.ShowTraffic("").askOf(leader).map(Reply::traffic))
+                .contains(List.of());
         assertThat(new TestReceiver("ops").askOf(leader).map(Reply::error)).contains("no ops");
     }
 

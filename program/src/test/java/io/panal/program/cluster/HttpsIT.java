@@ -300,7 +300,7 @@ class HttpsIT {
 
         docker("service scale -d api=0").must();
         awaitResponse("web.test", "/api", "This service has no task that is ready");
-        awaitListed("web.test/api +api +8080 +0 +this swarm +\\S+ +no task is ready");
+        awaitListed("web.test/api +api +8080 +0 +this swarm .* no task is ready");
         docker("service rm api").must();
         awaitResponse("web.test", "/api", "\"name\":\"web\"");
     }

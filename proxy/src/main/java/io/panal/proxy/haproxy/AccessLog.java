@@ -24,6 +24,9 @@ record AccessLog(Path file) {
     /// HAProxy writes its own notices there too.
     private static final Pattern OF_REQUEST = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
 
+    /// The last field is only for [TrafficCounter].
+    private static final Pattern WAIT = Pattern.compile("(?<= [A-Za-z-]{2}) -?[0-9]+$");
+
     Path create() throws IOException {
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
@@ -35,7 +38,9 @@ record AccessLog(Path file) {
     }
 
     /// The writer keeps the file open, so it is copied and emptied. The lines of that moment are lost.
-    void rotate() throws IOException {
+    ///
+    /// @return whether the file has been emptied
+    boolean rotate() throws IOException {
         if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
             try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 try {
@@ -44,7 +49,9 @@ record AccessLog(Path file) {
                     channel.truncate(0);
                 }
             }
+            return true;
         }
+        return false;
     }
 
     /// The last lines, oldest first.
@@ -58,6 +65,7 @@ record AccessLog(Path file) {
                             .lines()
                             .skip(skipped > 0 ? 1 : 0)
                             .filter(OF_REQUEST.asPredicate())
+                            .map(line -> WAIT.matcher(line).replaceFirst(""))
                             .forEach(lines::add);
                 }
             }

@@ -166,6 +166,7 @@ public final class HttpsProxy implements AutoCloseable {
 
     private void run() {
         var loop = new Loop();
+        counter.traffic().skip(log.file());
         try {
             loop.run();
         } catch (InterruptedException _) {
@@ -190,6 +191,7 @@ public final class HttpsProxy implements AutoCloseable {
                 Optional<Order> order = take(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
                 desired = order.map(Order::sites).or(() -> desired);
+                order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
                 order.ifPresent(current ->
@@ -262,7 +264,10 @@ public final class HttpsProxy implements AutoCloseable {
                 tidying = Deadline.after(RETRY_DELAY);
                 try {
                     haproxy.tidy();
-                    log.rotate();
+                    counter.traffic().read(log.file());
+                    if (log.rotate()) {
+                        counter.traffic().skip(log.file());
+                    }
                     // Without a layout, HAProxy may have the configuration of another release.
                     if (!haproxy.layout().equals(Layout.NONE)) {
                         contact.look(

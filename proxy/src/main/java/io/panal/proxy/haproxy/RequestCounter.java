@@ -27,6 +27,7 @@ public final class RequestCounter {
 
     private final HaproxySocket socket;
     private final LineServer server;
+    private final TrafficCounter traffic = new TrafficCounter();
 
     /// The waiting requests, by target.
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
@@ -45,6 +46,10 @@ public final class RequestCounter {
     /// @param called when requests begin to wait for a service; must not block
     public void onWaiting(Runnable called) {
         listener = called;
+    }
+
+    public TrafficCounter traffic() {
+        return traffic;
     }
 
     /// Only for the thread that changes HAProxy.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.TrafficReport;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
@@ -23,6 +24,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -155,21 +157,23 @@ class GuardsTest {
         }
         RouteResolver resolver = RouteResolver.among(specs, HttpsSettings.NONE);
         var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
+        List<NetworkOrders.Balanced> balanced = specs.stream()
+                .map(spec -> new NetworkOrders.Balanced(
+                        new Id<>(spec.name()),
+                        spec.name(),
+                        List.of(),
+                        "",
+                        replaced.contains(spec.name()) ? List.of() : List.of(task),
+                        List.of(),
+                        resolver.resolve(spec, users).routes(),
+                        List.of(1, 8080),
+                        replaced.contains(spec.name()),
+                        counted,
+                        Optional.empty()))
+                .toList();
+        counter.traffic().follow(balanced);
         haproxy.match(Sites.of(
-                specs.stream()
-                        .map(spec -> new NetworkOrders.Balanced(
-                                new Id<>(spec.name()),
-                                spec.name(),
-                                List.of(),
-                                "",
-                                replaced.contains(spec.name()) ? List.of() : List.of(task),
-                                List.of(),
-                                resolver.resolve(spec, users).routes(),
-                                List.of(1, 8080),
-                                replaced.contains(spec.name()),
-                                counted,
-                                Optional.empty()))
-                        .toList(),
+                balanced,
                 new NetworkOrders.Https(
                         "thumb",
                         List.of(new NetworkOrders.Served("a.test", pem), new NetworkOrders.Served("www.a.test", pem)),
@@ -595,5 +599,36 @@ class GuardsTest {
                 .containsExactly("404", "503", "200");
         socket.tellContact(false, Instant.now().plusSeconds(90));
         assertThat(List.of(status(question), status(probe))).containsExactly("204", "200");
+    }
+
+    @Test
+    void eachRoutesRequestsAreCountedAsItsClientsSeeThemAlsoAcrossAReload() throws Exception {
+        Path log = place.resolve("log/access");
+        for (String protocol : List.of("--http1.1", "--http2")) {
+            settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "10" + protocol.length());
+            serve("a.test:8080, a.test/api:8080, a.test/closed:1", "www.a.test:8080|allow=192.0.2.1/32");
+            for (String path : List.of(
+                    "", "status=404", "status=501", "api/status=500", "drop", "closed", "hold -m 2", "endless -m 1")) {
+                curl(protocol + " https://a.test/" + path);
+            }
+            curl(protocol + " https://www.a.test/");
+            await(() -> Files.readString(log).contains("/hold")
+                    && run("curl -s 127.0.0.1:8080/held").equals("held 0"));
+        }
+        curl(PROTOCOLS.getLast() + " https://a.test/");
+        await(() -> Files.readString(log).contains("127.0.0.1 101 "));
+
+        counter.traffic().read(log);
+
+        TrafficReport report = counter.traffic().take().orElseThrow();
+        assertThat(report.routes())
+                .map(route -> "%s %d %d %d"
+                        .formatted(
+                                route.name(),
+                                route.counts().requests(),
+                                route.counts().errors(),
+                                route.counts().timeouts()))
+                .containsExactly("a.test 13 2 2", "a.test/api 2 2 0", "a.test/closed 2 2 0");
+        assertThat(report.tasks().getFirst().counts().errors()).isEqualTo(6);
     }
 }

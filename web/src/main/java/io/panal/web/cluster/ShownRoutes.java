@@ -15,6 +15,7 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
     /// @param name empty for a service whose labels are not understood
     /// @param end the expiry of the certificate, RFC 3339; empty if there is none
     /// @param trouble what is wrong with the route or its certificate; empty if nothing is
+    /// @param requests those of the last five minutes, as is `failed`
     public record ShownRoute(
             String name,
             String service,
@@ -23,7 +24,9 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
             String issuer,
             String end,
             String trouble,
-            boolean asleep) {}
+            boolean asleep,
+            long requests,
+            long failed) {}
 
     public record FailingNode(String name, String trouble) {}
 
@@ -39,7 +42,9 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
                             route.text("Issuer"),
                             route.text("End"),
                             SwarmRoutes.trouble(route, now).orElse(""),
-                            route.isTrue("Asleep")))
+                            route.isTrue("Asleep"),
+                            route.number("Traffic.Recent.Requests"),
+                            route.number("Traffic.Recent.Errors") + route.number("Traffic.Recent.Timeouts")))
                     .toList();
             List<FailingNode> nodes = survey.nodes().stream()
                     .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))

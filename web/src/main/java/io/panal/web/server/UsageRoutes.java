@@ -5,6 +5,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -14,11 +15,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Processor, memory and load, also for readers. The answer is empty if the manager does not measure them.
+/// Processor, memory, load and requests, also for readers. The answer is empty if the manager does not measure
+/// them.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
     @Override
     public void add(Router router) {
         router.on("GET", access.path() + "/usage", this::usage);
+        router.on("GET", access.path() + "/traffic/{service}", this::traffic);
         router.on(
                 "GET",
                 access.path() + "/scaling/{service}",
@@ -33,10 +36,27 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
         pass(call, path);
     }
 
+    private void traffic(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.ROUTE_TRAFFIC).with("service", call.name("service"));
+        respond(
+                call,
+                engine -> Map.of(
+                        "Routes",
+                        engine.list(path).stream().map(JsonObject::map).toList()));
+    }
+
     private void pass(Call call, RequestPath path) throws IOException {
+        respond(call, engine -> engine.get(path).map());
+    }
+
+    private interface Reading {
+        Object from(EngineClient engine) throws IOException;
+    }
+
+    private void respond(Call call, Reading reading) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonRecords.respond(call.exchange(), 200, engine.get(path).map());
+            JsonRecords.respond(call.exchange(), 200, reading.from(engine));
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));

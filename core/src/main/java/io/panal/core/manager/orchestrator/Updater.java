@@ -13,6 +13,7 @@ import io.panal.core.model.ServiceSpec.UpdateConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.traffic.ErrorGate;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +75,7 @@ final class Updater {
 
     /// How many of the slots that wait for their turn a step must read: one more than it can replace.
     static long reach(Service service, Turn turn) {
-        long atOnce = configuration(service, stage(service)).parallelism();
+        long atOnce = configuration(service, stage(service), turn.view()).parallelism();
         int most = turn.limits().batchChanges();
         return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
@@ -132,10 +133,11 @@ final class Updater {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
-    private static UpdateConfig configuration(Service service, UpdateState state) {
+    private static UpdateConfig configuration(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean back = state == UpdateState.ROLLBACK_STARTED;
-        return (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        UpdateConfig given = (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        return back ? given : ErrorGate.slowed(given, service, view);
     }
 
     /// In start-first order, stops the old task when the new one is running.
@@ -212,7 +214,7 @@ final class Updater {
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
-        UpdateConfig configuration = configuration(service, status.state());
+        UpdateConfig configuration = configuration(service, status.state(), view);
         List<Progress> tried = new ArrayList<>();
         List<Progress> left = new ArrayList<>();
         List<Progress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
@@ -223,8 +225,10 @@ final class Updater {
                 left.add(progress);
             }
         }
-        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size());
-        if (failed.isPresent()) {
+        Optional<String> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size())
+                .map(task -> "failure or early termination of task " + task.id())
+                .or(() -> turn.errorGate().failure(service));
+        if (failed.isPresent() && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE) {
             giveUp(configuration.failureAction(), status, failed.get());
             return;
         }
@@ -432,7 +436,7 @@ final class Updater {
                 .isEmpty();
     }
 
-    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, Task failed) {
+    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason) {
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
         if (action == ServiceSpec.FailureAction.ROLLBACK
                 && !back
@@ -447,7 +451,7 @@ final class Updater {
                             UpdateState.ROLLBACK_STARTED,
                             Optional.of(turn.now()),
                             Optional.empty(),
-                            "update rolled back due to failure or early termination of task " + failed.id())));
+                            "update rolled back due to " + reason)));
             plan.askAt(turn.now());
             return;
         }
@@ -455,7 +459,6 @@ final class Updater {
                 back ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
-                "%s paused due to failure or early termination of task %s"
-                        .formatted(back ? "rollback" : "update", failed.id()))));
+                "%s paused due to %s".formatted(back ? "rollback" : "update", reason))));
     }
 }

@@ -10,6 +10,7 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Draft;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.traffic.ErrorGate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class Turn {
     private Collection<Id<Revision>> retried = List.of();
 
     private final Quarantine quarantine;
+    private final ErrorGate errorGate;
     private Optional<Suspect> suspect = Optional.empty();
 
     /// Whose input the turn works on, and who is therefore blamed if it fails.
@@ -38,10 +40,11 @@ public final class Turn {
     }
 
     public Turn(View base, Moment moment, Names names, Limits limits) {
-        this(base, moment, names, limits, new Quarantine());
+        this(base, moment, names, limits, new Quarantine(), new ErrorGate());
     }
 
-    public Turn(View base, Moment moment, Names names, Limits limits, Quarantine quarantine) {
+    public Turn(View base, Moment moment, Names names, Limits limits, Quarantine quarantine, ErrorGate errorGate) {
+        this.errorGate = errorGate;
         this.quarantine = quarantine;
         this.draft = new Draft(base, moment.now());
         this.moment = moment;
@@ -81,6 +84,10 @@ public final class Turn {
 
     public Optional<Suspect> suspect() {
         return suspect;
+    }
+
+    public ErrorGate errorGate() {
+        return errorGate;
     }
 
     public Draft draft() {

@@ -24,6 +24,10 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
     public void routes(Router router) {
         router.on("GET", "/panal/usage", this::respond);
         router.on("GET", "/panal/services/{id}/scaling", this::scaling);
+        router.on(
+                "GET",
+                "/panal/traffic",
+                call -> JsonBodies.json(call, 200, leader.traffic(call.query().text("service"))));
     }
 
     private void scaling(Call call) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.http.metrics.Exposition;
 import io.panal.http.metrics.Metric;
+import io.panal.http.metrics.TrafficMetrics;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import java.time.Instant;
@@ -45,6 +46,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
             objects(out, copy.get());
             volumes(out, copy.get());
             routes(out, copy.get());
+            measures.flatMap(Swarm.Measures::seen).ifPresent(seen -> TrafficMetrics.write(out, seen));
             measures.flatMap(Swarm.Measures::transactions)
                     .ifPresent(times -> out.family(Metric.SWARM_RAFT_TRANSACTION_LATENCY_SECONDS)
                             .histogram(Map.of(), times));

@@ -1,0 +1,109 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Problem;
+import io.panal.core.model.RequestCounts;
+import io.panal.core.model.Service;
+import io.panal.core.traffic.RouteHistory;
+import io.panal.core.traffic.RouteTraffic;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// What a route's clients get; the answer to `GET /panal/traffic` is a list of these.
+///
+/// @param total since this leader leads
+/// @param recent the last five minutes
+/// @param failure empty unless a lasting share of the requests fails
+/// @param steps see [RouteHistory#steps]; only if one service was asked for
+public record TrafficStatus(
+        String name,
+        String service,
+        RequestCounts total,
+        RequestCounts recent,
+        String failure,
+        List<RequestCounts> steps) {
+    /// The answer crosses a link, and one page draws it.
+    private static final int CURVES_MAX = 20;
+
+    public TrafficStatus {
+        steps = List.copyOf(steps);
+    }
+
+    /// The routes that have had requests.
+    ///
+    /// @param requested the name of a service; empty for all
+    public static List<TrafficStatus> all(String requested, Observation seen) {
+        Instant now = seen.now().plus(seen.ahead());
+        List<TrafficStatus> all = new ArrayList<>();
+        for (var route : routes(seen)) {
+            Service service = seen.view().services().require(route.getKey().service());
+            RouteHistory history = route.getValue();
+            if (requested.isEmpty() || requested.equals(service.spec().name())) {
+                all.add(new TrafficStatus(
+                        route.getKey().name(),
+                        service.spec().name(),
+                        history.total(),
+                        history.lately(now),
+                        history.ofPresentTasks(service, seen.view())
+                                .failure()
+                                .map(TrafficStatus::sentence)
+                                .orElse(""),
+                        requested.isEmpty() ? List.of() : history.steps(now)));
+            }
+        }
+        all.sort(Comparator.comparing(TrafficStatus::name));
+        return requested.isEmpty() ? all : all.stream().limit(CURVES_MAX).toList();
+    }
+
+    static List<Problem> problems(Observation seen) {
+        List<Problem> found = new ArrayList<>();
+        for (var route : routes(seen)) {
+            Service service = seen.view().services().require(route.getKey().service());
+            route.getValue()
+                    .ofPresentTasks(service, seen.view())
+                    .failure()
+                    .ifPresent(failure -> found.add(problem(route.getKey().name(), service, failure, seen)));
+        }
+        return found;
+    }
+
+    private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> routes(Observation seen) {
+        Predicate<RouteTraffic.Key> exists = RouteTraffic.existing(seen.view());
+        return seen.traffic().entrySet().stream()
+                .filter(route -> exists.test(route.getKey()))
+                .toList();
+    }
+
+    private static String sentence(RouteHistory.Failure failure) {
+        RequestCounts counts = failure.counts();
+        return counts.errors() >= counts.timeouts()
+                ? "%d of the last %d requests got a status of 5xx".formatted(counts.errors(), counts.requests())
+                : "%d of the last %d requests timed out without an answer"
+                        .formatted(counts.timeouts(), counts.requests());
+    }
+
+    private static Problem problem(String route, Service service, RouteHistory.Failure failure, Observation seen) {
+        String name = service.spec().name();
+        // A forced update replaces the spec to which a rollback would return.
+        String rollback = "if its last update is the cause, run `docker service rollback %1$s`; otherwise ";
+        String cure = "read `docker service logs --tail 20 %1$s`, and check what the service depends on; "
+                + (service.previousSpec().isPresent() ? rollback : "")
+                + "`docker service update --force %1$s` restarts it";
+        var condition = new Condition(
+                Condition.Kind.ROUTES,
+                "requests/" + route,
+                failure.isCritical() ? Condition.Severity.CRITICAL : Condition.Severity.WARNING,
+                seen.dated(failure.since()),
+                "%s (service %s): %s".formatted(route, name, sentence(failure)),
+                cure.formatted(name));
+        return Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
+                .following(
+                        Outages.hasReadyTask(service, seen.view())
+                                ? ""
+                                : service.id().value());
+    }
+}

@@ -1,0 +1,191 @@
+package io.panal.core.traffic;
+
+import io.panal.core.agent.TrafficReport;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.RequestCounts;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec.UpdateConfig;
+import io.panal.core.model.Task;
+import io.panal.core.route.Routes;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Fails an update whose new tasks answer far more 5xx than the old ones; see [Label#UPDATE_MAX_5XX].
+public final class ErrorGate {
+    private static final Duration MONITOR_MIN = Duration.ofSeconds(30);
+    private static final Duration DELAY_MIN = Duration.ofSeconds(20);
+    /// More than lies between two reports of a node, so that one burst decides nothing.
+    private static final Duration LASTING = Duration.ofSeconds(8);
+
+    private static final double HALF_LIFE_MILLIS = 20_000;
+    private static final int EVIDENCE_MIN = 5;
+
+    /// Kept for every routed service, because the label may come with the update, and the old task may stop first.
+    private final Map<Id<Service>, Baseline> baselines = new TreeMap<>();
+
+    private final Map<Id<Service>, Trial> trials = new TreeMap<>();
+
+    /// The answers of the old tasks; later ones weigh more.
+    private record Baseline(double requests, double errors, Instant at) {
+        Baseline followedBy(Baseline next) {
+            double weight =
+                    StrictMath.pow(0.5, Duration.between(at, next.at).abs().toMillis() / HALF_LIFE_MILLIS);
+            return new Baseline(weight * requests + next.requests, weight * errors + next.errors, next.at);
+        }
+    }
+
+    /// The answers of one update's new tasks, by the node whose proxy has seen them.
+    private static final class Trial {
+        final Instant startedAt;
+        final Map<Id<Node>, RequestCounts> seen = new TreeMap<>();
+        Optional<Instant> firstBad = Optional.empty();
+        Optional<String> failure = Optional.empty();
+
+        Trial(Instant startedAt) {
+            this.startedAt = startedAt;
+        }
+
+        RequestCounts seenBy(Predicate<Id<Node>> isWitness) {
+            return seen.entrySet().stream()
+                    .filter(entry -> isWitness.test(entry.getKey()))
+                    .map(Map.Entry::getValue)
+                    .reduce(RequestCounts.NONE, RequestCounts::plus);
+        }
+    }
+
+    /// Gives an update with the label the time to be judged, between its steps and after the last.
+    public static UpdateConfig slowed(UpdateConfig given, Service service, View view) {
+        if (service.spec().settings().find(Label.UPDATE_MAX_5XX).isEmpty()
+                || Routes.of(service.spec(), view).isEmpty()) {
+            return given;
+        }
+        return given.withTimes(atLeast(DELAY_MIN, given.delay()), atLeast(MONITOR_MIN, given.monitor()));
+    }
+
+    private static Duration atLeast(Duration least, Optional<Duration> given) {
+        return given.filter(time -> time.compareTo(least) > 0).orElse(least);
+    }
+
+    /// Why the service's update has failed; continues "due to".
+    public Optional<String> failure(Service service) {
+        return trialOf(service).flatMap(trial -> trial.failure);
+    }
+
+    private Optional<Trial> trialOf(Service service) {
+        return Optional.ofNullable(trials.get(service.id()))
+                .filter(trial -> updatingSince(service).equals(Optional.of(trial.startedAt)));
+    }
+
+    private static Optional<Instant> updatingSince(Service service) {
+        return service.updateStatus()
+                .filter(status -> status.state() == Service.UpdateState.UPDATING)
+                .flatMap(Service.UpdateStatus::startedAt);
+    }
+
+    /// @return the services whose updates fail by this report
+    public List<Id<Service>> reported(Id<Node> node, TrafficReport report, View view, Instant now) {
+        Map<Id<Service>, RequestCounts> ofNewTasks = new TreeMap<>();
+        for (TrafficReport.OfTask entry : report.tasks()) {
+            Optional<Task> task = view.tasks().find(entry.task());
+            Optional<Service> service = task.map(Task::serviceId).flatMap(view.services()::find);
+            RequestCounts counts = entry.counts();
+            if (task.isEmpty() || service.isEmpty() || counts.requests() == 0) {
+                continue;
+            }
+            boolean isCurrent =
+                    task.get().origin().revision().equals(service.get().revision());
+            boolean isUpdating = updatingSince(service.get()).isPresent();
+            if (isCurrent && isUpdating) {
+                ofNewTasks.merge(service.get().id(), counts, RequestCounts::plus);
+            } else if (isUpdating || isCurrent != isPaused(service.get())) {
+                // The tasks of a failed update must not excuse the next one.
+                baselines.merge(
+                        service.get().id(),
+                        new Baseline((double) counts.requests(), (double) counts.errors(), now),
+                        Baseline::followedBy);
+            }
+        }
+        List<Id<Service>> failed = new ArrayList<>();
+        for (var entry : ofNewTasks.entrySet()) {
+            Service service = view.services().require(entry.getKey());
+            Trial trial = trialOf(service)
+                    .orElseGet(() -> new Trial(updatingSince(service).orElseThrow()));
+            trials.put(service.id(), trial);
+            trial.seen.merge(node, entry.getValue(), RequestCounts::plus);
+            if (trial.failure.isEmpty() && isTooMany(entry.getValue(), service)) {
+                judge(trial, service, view, now);
+                trial.failure.ifPresent(_ -> failed.add(service.id()));
+            }
+        }
+        return failed;
+    }
+
+    private static boolean isPaused(Service service) {
+        return service.updateStatus()
+                .filter(status -> status.state() == Service.UpdateState.PAUSED)
+                .isPresent();
+    }
+
+    private void judge(Trial trial, Service service, View view, Instant now) {
+        Instant firstBad = trial.firstBad.orElse(now);
+        trial.firstBad = Optional.of(firstBad);
+        RequestCounts all = trial.seenBy(_ -> true);
+        if (!firstBad.plus(LASTING).isAfter(now)
+                && all.errors() >= EVIDENCE_MIN
+                && isTooMany(all, service)
+                && !isContradicted(trial, service, view)) {
+            trial.failure = Optional.of("5xx from the new tasks for %d of %d requests, and from the old ones for %d%%"
+                    .formatted(all.errors(), all.requests(), Math.round(100 * oldShare(service))));
+        }
+    }
+
+    /// One worker's proxy may get all requests. But if it does not run the service, other nodes overrule it.
+    private boolean isContradicted(Trial trial, Service service, View view) {
+        Id<Node> accuser = Collections.max(
+                        trial.seen.entrySet(),
+                        Comparator.comparingLong(entry -> entry.getValue().errors()))
+                .getKey();
+        RequestCounts others = trial.seenBy(node -> !node.equals(accuser));
+        return others.requests() >= EVIDENCE_MIN
+                && !isTooMany(others, service)
+                && view.managers().stream().noneMatch(manager -> manager.id().equals(accuser))
+                && view.tasksOf(service.id()).stream()
+                        .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(accuser)));
+    }
+
+    /// The more the old tasks failed, the more two samples differ by chance.
+    private boolean isTooMany(RequestCounts counts, Service service) {
+        double old = oldShare(service);
+        double increase = counts.share(counts.errors()) - old;
+        return increase > Math.min(old, (1 - old) / 2)
+                && service.spec()
+                        .settings()
+                        .find(Label.UPDATE_MAX_5XX)
+                        .filter(allowed -> increase > allowed)
+                        .isPresent();
+    }
+
+    private double oldShare(Service service) {
+        return Optional.ofNullable(baselines.get(service.id()))
+                .map(old -> old.errors() / old.requests())
+                .orElse(0.0);
+    }
+
+    /// Forgets removed services and ended updates.
+    public void tidy(View view) {
+        baselines.keySet().removeIf(id -> view.services().find(id).isEmpty());
+        trials.keySet()
+                .removeIf(id -> view.services().find(id).flatMap(this::trialOf).isEmpty());
+    }
+}

@@ -1,0 +1,158 @@
+package io.panal.core.traffic;
+
+import io.panal.core.model.RequestCounts;
+import io.panal.core.model.Service;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/// The requests of one route, as far as this leader has heard of them. Times are those of the state's stamps.
+///
+/// @param hour the steps with requests, the oldest first
+/// @param recent the last ticks with requests, so that a quiet route is judged over a longer time
+public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> recent, Optional<Failure> failure) {
+    static final RouteHistory NONE = new RouteHistory(RequestCounts.NONE, List.of(), List.of(), Optional.empty());
+
+    private static final int STEP_SECONDS = 15;
+    private static final int STEPS = 240;
+
+    private static final int TICKS = 12;
+    private static final int BAD_TICKS_MIN = 5;
+    private static final int TICKS_OF_RECOVERY = 5;
+    private static final Duration LASTING = Duration.ofSeconds(25);
+    private static final Duration RETENTION = Duration.ofMinutes(5);
+    /// From a request's end until its tick.
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(10);
+    /// A monitor that asks once a minute keeps a failure open.
+    private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(75);
+
+    private static final int FAILED_MIN = 10;
+    private static final double BAD_SHARE = 0.1;
+    private static final double CRITICAL_SHARE = 0.5;
+    /// Some clients always leave, and many leave a long poll.
+    private static final double USUAL_TIMEOUTS = 0.25;
+
+    private static final double USUAL_TIMEOUTS_OF_POLLS = 0.9;
+
+    public record Sample(Instant at, RequestCounts counts) {}
+
+    /// @param last when the leader last heard of it
+    /// @param counts the latest requests until then
+    public record Failure(Instant since, Instant last, RequestCounts counts, boolean isCritical) {}
+
+    public RouteHistory {
+        hour = List.copyOf(hour);
+        recent = List.copyOf(recent);
+    }
+
+    /// @param counts the requests since the last tick
+    RouteHistory ticked(RequestCounts counts, Instant now) {
+        if (failure.filter(known -> known.last().plus(FAILURE_TIMEOUT).isBefore(now))
+                .isPresent()) {
+            return withoutFailure().ticked(counts, now);
+        }
+        if (counts.requests() == 0) {
+            return this;
+        }
+        List<Sample> steps = after(now.minusSeconds((long) STEPS * STEP_SECONDS), hour);
+        boolean isSameStep = !steps.isEmpty() && step(steps.getLast().at()) == step(now);
+        steps.add(new Sample(now, isSameStep ? steps.removeLast().counts().plus(counts) : counts));
+        List<Sample> ticks = after(now.minus(RETENTION), last(TICKS - 1, recent));
+        ticks.add(new Sample(now, counts));
+        return new RouteHistory(total.plus(counts), steps, ticks, failure).judged(now);
+    }
+
+    /// Failures say nothing about tasks that have all started since, so they do not outlast an outage.
+    public RouteHistory ofPresentTasks(Service service, View view) {
+        if (failure.isEmpty() && failedShare(sum(recent), 0) == 0) {
+            return this;
+        }
+        Instant start = view.tasksOf(service.id()).stream()
+                .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
+                .flatMap(task -> task.pace().runningSince().stream())
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH)
+                .plus(REPORT_DELAY);
+        return new RouteHistory(
+                total,
+                hour,
+                after(start, recent),
+                failure.filter(known -> !known.last().isBefore(start)));
+    }
+
+    RouteHistory withoutFailure() {
+        return new RouteHistory(total, hour, List.of(), Optional.empty());
+    }
+
+    /// A failure ends, or becomes less severe, only at half the share at which it began, so that it does not flap.
+    private RouteHistory judged(Instant now) {
+        double usual = sum(after(now.minus(RETENTION), hour)).slow() > 0 ? USUAL_TIMEOUTS_OF_POLLS : USUAL_TIMEOUTS;
+        RequestCounts latest = sum(last(TICKS_OF_RECOVERY, recent));
+        if (failure.isPresent() && failedShare(latest, usual / 2) < BAD_SHARE / 2) {
+            return withoutFailure();
+        }
+        List<Sample> bad = recent.stream()
+                .filter(tick -> failedShare(tick.counts(), usual) >= BAD_SHARE)
+                .toList();
+        if (!bad.contains(recent.getLast())) {
+            return this;
+        }
+        Instant since = failure.map(Failure::since).orElse(bad.getFirst().at());
+        RequestCounts counts = sum(after(since, recent));
+        double share = Math.max(failedShare(counts, usual), failedShare(latest, usual));
+        boolean isCritical =
+                share >= CRITICAL_SHARE / (failure.filter(Failure::isCritical).isPresent() ? 2 : 1);
+        boolean isLasting = bad.size() >= BAD_TICKS_MIN && !since.plus(LASTING).isAfter(now);
+        boolean isMany = isCritical || (share >= BAD_SHARE && counts.errors() + counts.timeouts() >= FAILED_MIN);
+        return failure.isPresent() || (isLasting && isMany)
+                ? new RouteHistory(total, hour, recent, Optional.of(new Failure(since, now, counts, isCritical)))
+                : this;
+    }
+
+    private static double failedShare(RequestCounts counts, double usualTimeouts) {
+        double timeouts = counts.share(counts.timeouts());
+        return counts.share(counts.errors()) + (timeouts >= usualTimeouts ? timeouts : 0);
+    }
+
+    /// The last five minutes.
+    public RequestCounts lately(Instant now) {
+        return sum(after(now.minus(RETENTION), hour));
+    }
+
+    /// The complete steps of 15 s from the first request of the last hour on, the oldest first.
+    public List<RequestCounts> steps(Instant now) {
+        NavigableMap<Long, RequestCounts> known = new TreeMap<>();
+        hour.forEach(sample -> known.put(step(sample.at()), sample.counts()));
+        long end = step(now);
+        return LongStream.range(known.isEmpty() ? end : Math.max(known.firstKey(), end - STEPS), end)
+                .mapToObj(step -> known.getOrDefault(step, RequestCounts.NONE))
+                .toList();
+    }
+
+    private static long step(Instant at) {
+        return at.getEpochSecond() / STEP_SECONDS;
+    }
+
+    private static List<Sample> after(Instant start, List<Sample> samples) {
+        return samples.stream()
+                .filter(sample -> !sample.at().isBefore(start))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static List<Sample> last(int count, List<Sample> samples) {
+        return samples.subList(Math.max(0, samples.size() - count), samples.size());
+    }
+
+    private static RequestCounts sum(List<Sample> samples) {
+        return samples.stream().map(Sample::counts).reduce(RequestCounts.NONE, RequestCounts::plus);
+    }
+}

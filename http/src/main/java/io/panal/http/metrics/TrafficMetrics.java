@@ -1,0 +1,29 @@
+package io.panal.http.metrics;
+
+import io.panal.core.health.Observation;
+import io.panal.core.health.TrafficStatus;
+import io.panal.core.model.RequestCounts;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/// The requests of routes. Only the leader has them, so a sum over all nodes counts each request once.
+public final class TrafficMetrics {
+    private TrafficMetrics() {}
+
+    public static void write(Exposition out, Observation seen) {
+        List<TrafficStatus> routes = TrafficStatus.all("", seen);
+        write(out.family(Metric.PANAL_ROUTE_REQUESTS_TOTAL), routes, counts -> (double) counts.requests());
+        write(out.family(Metric.PANAL_ROUTE_ERRORS_TOTAL), routes, counts -> (double) counts.errors());
+        write(out.family(Metric.PANAL_ROUTE_TIMEOUTS_TOTAL), routes, counts -> (double) counts.timeouts());
+        write(out.family(Metric.PANAL_ROUTE_WAIT_SECONDS_TOTAL), routes, counts -> counts.waitMillis() / 1e3);
+    }
+
+    private static void write(
+            Exposition.Family family, List<TrafficStatus> routes, ToDoubleFunction<RequestCounts> figure) {
+        for (TrafficStatus route : routes) {
+            family.sample(
+                    Map.of("route", route.name(), "service", route.service()), figure.applyAsDouble(route.total()));
+        }
+    }
+}
