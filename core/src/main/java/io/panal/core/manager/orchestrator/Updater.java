@@ -15,6 +15,7 @@ import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.traffic.ErrorGate;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,7 +77,7 @@ final class Updater {
 
     /// How many of the slots that wait for their turn a step must read: one more than it can replace.
     static long reach(Service service, Turn turn) {
-        long atOnce = configuration(service, stage(service)).parallelism();
+        long atOnce = configuration(service, stage(service), turn.view()).parallelism();
         int most = turn.limits().batchChanges();
         return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
@@ -91,7 +92,7 @@ final class Updater {
 
     /// A volume or a port of the host may overrule the order start-first.
     static boolean mayStopFirst(Task old, Service service, View view) {
-        return configuration(service, stage(service)).order() != Order.START_FIRST
+        return configuration(service, stage(service), view).order() != Order.START_FIRST
                 || !service.spec().hostPorts().isEmpty()
                 || VolumeClaims.desired(old, view).stream().anyMatch(VolumeUse::isExclusive);
     }
@@ -141,10 +142,11 @@ final class Updater {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
-    private static UpdateConfig configuration(Service service, UpdateState state) {
+    private static UpdateConfig configuration(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean back = state == UpdateState.ROLLBACK_STARTED;
-        return (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        UpdateConfig given = (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
+        return back ? given : ErrorGate.slowed(given, service, view);
     }
 
     /// In start-first order, stops the old task when the new one is running.
@@ -230,7 +232,7 @@ final class Updater {
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
-        UpdateConfig configuration = configuration(service, status.state());
+        UpdateConfig configuration = configuration(service, status.state(), view);
         List<Progress> tried = new ArrayList<>();
         List<Progress> left = new ArrayList<>();
         List<Progress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
@@ -246,8 +248,10 @@ final class Updater {
             all.forEach(progress -> file(progress, configuration));
             return;
         }
-        if (failed.isPresent()) {
-            giveUp(configuration.failureAction(), status, failed.get());
+        Optional<String> reason = failed.map(task -> "failure or early termination of task " + named(task))
+                .or(() -> turn.errorGate().failure(service));
+        if (reason.isPresent() && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE) {
+            giveUp(configuration.failureAction(), status, reason.get());
             return;
         }
         proceed(configuration, status, tried, left);
@@ -481,7 +485,7 @@ final class Updater {
                 .isEmpty();
     }
 
-    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, Task failed) {
+    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason) {
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
         if (action == ServiceSpec.FailureAction.ROLLBACK
                 && !back
@@ -496,7 +500,7 @@ final class Updater {
                             UpdateState.ROLLBACK_STARTED,
                             Optional.of(turn.now()),
                             Optional.empty(),
-                            "update rolled back due to failure or early termination of task " + named(failed))));
+                            "update rolled back due to " + reason)));
             plan.askAt(turn.now());
             return;
         }
@@ -504,8 +508,7 @@ final class Updater {
                 back ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
-                "%s paused due to failure or early termination of task %s"
-                        .formatted(back ? "rollback" : "update", named(failed)))));
+                "%s paused due to %s".formatted(back ? "rollback" : "update", reason))));
     }
 
     private static String named(Task failed) {
