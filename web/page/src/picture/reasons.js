@@ -93,6 +93,8 @@ const REASONS = [
     ['update rolled back due to 5xx from the new tasks for {} of {} requests, and from the old ones for {}', 'actualización revertida: 5xx de las tareas nuevas en $1 de $2 peticiones, y de las anteriores en el $3'],
     ['{} of the last {} requests got a status of 5xx', '$1 de las últimas $2 peticiones recibieron un estado 5xx'],
     ['{} of the last {} requests timed out without an answer', '$1 de las últimas $2 peticiones se quedaron sin respuesta'],
+    ['update paused due to failure or early termination of task {}: {*}', 'actualización en pausa: la tarea $1 falló: $2'],
+    ['update rolled back due to failure or early termination of task {}: {*}', 'actualización revertida: la tarea $1 falló: $2'],
     ['rollback paused due to failure or early termination of task {}', 'rollback en pausa: la tarea $1 falló o terminó antes de tiempo'],
     ['update rolled back due to failure or early termination of task {}', 'actualización revertida: la tarea $1 falló o terminó antes de tiempo'],
 ];

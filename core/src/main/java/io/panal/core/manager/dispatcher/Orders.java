@@ -51,7 +51,7 @@ final class Orders {
             Duration heartbeat,
             Assignments.Trust trust,
             long generation,
-            Quarantine quarantine) {
+            Quarantine quarantine, Optional<LogRetention> logs) {
         static Common of(View view, Quarantine quarantine) {
             return new Common(
                     view,
@@ -66,7 +66,7 @@ final class Orders {
                             .mapToLong(Membership.LogId::generation)
                             .max()
                             .orElse(0),
-                    quarantine);
+quarantine, view.cluster().map(cluster -> LogRetention.of(cluster.spec().labels())));
         }
     }
 
@@ -84,9 +84,7 @@ final class Orders {
                         node.membership().phase(),
                         common.generation(),
                         node.membership().dismissed())),
-                common.view()
-                        .cluster()
-                        .map(cluster -> LogRetention.of(cluster.spec().labels())));
+                common.logs());
     }
 
     private static Assignments.Trust trust(Cluster.Authority authority) {
