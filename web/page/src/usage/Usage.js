@@ -13,17 +13,21 @@ import { Chart } from './Chart.js';
  * @typedef {{
  *   At: string, StepSeconds: number, Cpu: (number | null)[], Memory: (number | null)[], Measuring: number[],
  *   Nodes: Record<string, Amount>, Services: Record<string, Amount>, CpuLimit?: number, MemoryLimit?: number,
- *   Silent: { ID: string, Hostname: string, Error: string }[],
+ *   Pressure?: Record<string, (number | null)[]>, Silent: { ID: string, Hostname: string, Error: string }[],
  * }} Measured
  */
 
 const EVERY_MS = 15_000;
 const NAMED = 5;
+const STARVED_PERCENT = 50;
 
 const CORES = Object.fromEntries(['en', 'es'].map((each) => [each, new Intl.NumberFormat(each, { maximumFractionDigits: 3 })]));
 
 /** @param {number} value */
 const cores = (value) => CORES[language.value].format(value < 0.1 ? value : Number(value.toFixed(2)));
+
+/** @param {number} value */
+const percent = (value) => `${Math.round(value)}\u00a0%`;
 
 /** @param {Cluster} cluster @param {Subject} of @returns {{ measured: Measured | undefined, failure: string }} */
 function useMeasured({ scope }, { kind, id = '' }) {
@@ -61,7 +65,7 @@ function silentText(silent) {
     return say('usage.silent', { names: names.join(', ') + (silent.length > NAMED ? ` (+${silent.length - NAMED})` : '') });
 }
 
-/** Two charts of the last hour. @param {{ cluster: Cluster, of: Subject }} given */
+/** Charts of the last hour. @param {{ cluster: Cluster, of: Subject }} given */
 export function Usage({ cluster, of }) {
     const { measured, failure } = useMeasured(cluster, of);
     if (!measured) return null;
@@ -77,9 +81,17 @@ export function Usage({ cluster, of }) {
         const time = new Date(Date.parse(At) - (Measuring.length - 1 - at) * StepSeconds * 1000).toLocaleTimeString(language.value, { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
         return Measuring[at] && Measuring[at] < most ? `${time} · ${say('usage.partly', { some: Measuring[at], all: most })}` : time;
     }
+    const pressure = measured.Pressure ?? {};
+    const waited = pressure.cpu?.at(-1) ?? 0;
+    /** @param {string} title @param {(number | null)[] | undefined} values */
+    const waiting = (title, values) => of.kind === 'node' && values && html`<${Chart} title=${title} values=${values} limit=${100} limitText=${say('usage.ofTime')} least=${100} format=${percent} noteOf=${noteOf} />`;
     return html`<section class="charts" aria-label=${say('usage.title')}>
         <${Chart} title=${say('usage.processor')} values=${measured.Cpu} limit=${cpu} limitText=${say(limitKey, { amount: cores(cpu) })} least=${0.02} format=${cores} noteOf=${noteOf} />
         <${Chart} title=${say('usage.memory')} values=${measured.Memory} limit=${memory} limitText=${say(limitKey, { amount: size(memory) })} least=${4 << 20} isBinary format=${size} noteOf=${noteOf} />
+        ${waiting(say('usage.waitCpu'), pressure.cpu)}
+        ${waiting(say('usage.waitMemory'), pressure.memory)}
+        ${waiting(say('usage.waitIo'), pressure.io)}
+        ${waited >= STARVED_PERCENT && html`<p class="notice">${say(of.kind === 'node' ? 'usage.starved' : 'usage.oneStarved', { share: percent(waited) })}</p>`}
         ${Silent.length > 0 && html`<p class="notice warn" title=${Silent.slice(0, NAMED).map((node) => `${node.Hostname}: ${node.Error}`).join('\n')}>${silentText(Silent)}</p>`}
         ${failure && html`<p class="notice warn">${say('usage.old', { time: noteOf(Measuring.length - 1) })}</p>`}
     </section>`;

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -72,25 +73,23 @@ public final class VolumeMounts {
         }
     }
 
-    /// The host's paths behind a container's mounts that may lie on another host's file system.
-    public static List<Path> userPaths(ContainerPlan plan) throws IOException {
-        List<Path> paths = new ArrayList<>();
-        for (MountPlan mount : plan.mounts()) {
-            if (mount instanceof MountPlan.Bind bind) {
-                paths.add(Path.of(bind.source()));
-            } else if (mount instanceof MountPlan.Volume volume) {
-                Volumes.at(Path.of(volume.source()))
-                        .filter(Volumes.Volume::isElsewhere)
-                        .ifPresent(found -> paths.add(found.boundPath().orElse(found.data())));
-            }
+    /// The host's path behind a mount, if it may lie on another host's file system.
+    public static Optional<Path> userPath(MountPlan mount) throws IOException {
+        if (mount instanceof MountPlan.Volume volume) {
+            return Volumes.at(Path.of(volume.source()))
+                    .filter(Volumes.Volume::isElsewhere)
+                    .map(found -> found.boundPath().orElse(found.data()));
         }
-        return paths;
+        return mount instanceof MountPlan.Bind bind ? Optional.of(Path.of(bind.source())) : Optional.empty();
     }
 
     /// @throws IOException if a file system that the container mounts is silent
     public static void requireResponses(ContainerPlan plan) throws IOException {
-        for (Path path : userPaths(plan)) {
-            MountProbes.require(path);
+        for (MountPlan mount : plan.mounts()) {
+            Optional<Path> path = userPath(mount);
+            if (path.isPresent()) {
+                MountProbes.require(path.get());
+            }
         }
     }
 

@@ -203,7 +203,7 @@ public record Visibility(User user, User.Rights rights, View view) {
         }
         if (node instanceof ObjectNode object) {
             object.remove(List.of("Options", "DriverOpts"));
-            Stream.of("Err", "Cause")
+            Stream.of("Err", "Cause", "Message")
                     .filter(object::has)
                     .forEach(name ->
                             object.put(name, withoutCommand(object.path(name).asString(""))));

@@ -76,6 +76,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                         now);
             case AgentEvent.Healthy(Id<Task> id) ->
                 arrive(id, LocalTask.Phase.WARMING, local(id).in(LocalTask.Phase.RUNNING), now);
+            case AgentEvent.CheckFailed(Id<Task> id, String output) ->
+                arrive(id, LocalTask.Phase.WARMING, local(id).toldFailedCheck(output), now);
             case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
                 end(id, exitCode, outOfMemory, now);

@@ -48,6 +48,11 @@ public sealed interface AgentEvent {
     /// The container's health check has succeeded, or it listens on the same ports as other tasks of its service.
     record Healthy(Id<Task> task) implements AgentEvent {}
 
+    /// The health check of a container that is not ready yet has failed, and may still succeed.
+    ///
+    /// @param output the output of that check, as one line
+    record CheckFailed(Id<Task> task, String output) implements AgentEvent {}
+
     /// The container's health check has failed as many times in a row as its retries allow.
     ///
     /// @param output the output of the last check, as one line; empty if it is not known

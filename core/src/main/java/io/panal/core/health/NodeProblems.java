@@ -1,10 +1,11 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
+import io.panal.core.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,9 @@ final class NodeProblems {
         for (Node node : seen.view().nodes().all()) {
             var object = Problem.Subject.of(node);
             for (Condition condition : node.conditions()) {
-                if (condition.kind() != Kind.PEERS
+                if (condition.service().isPresent()) {
+                    ofService(condition, node, seen.view()).ifPresent(found::add);
+                } else if (condition.kind() != Kind.PEERS
                         && !isOfRoute(condition)
                         && !(condition.kind() == Kind.CLOCK && leadersClock.isPresent())) {
                     found.add(Problem.reportedBy(object, condition));
@@ -40,6 +43,14 @@ final class NodeProblems {
         }
         quorum(seen).ifPresent(found::add);
         return found;
+    }
+
+    /// A worker may speak only of the services that it runs.
+    private static Optional<Problem> ofService(Condition condition, Node node, View view) {
+        return condition.service().flatMap(view::serviceNamed)
+                .filter(service -> view.tasksOn(node.id()).stream().anyMatch(task -> task.isLive() && task.serviceId().equals(service.id())))
+                .map(service -> Problem.of(Problem.Subject.of(service),
+                        condition.withCause("service %s: on %s, %s".formatted(service.spec().name(), node.hostname(), condition.cause()))));
     }
 
     static boolean isOfRoute(Condition condition) {
@@ -100,7 +111,7 @@ final class NodeProblems {
 
     private static Optional<Condition> ofReady(Node node, Observation seen) {
         String name = node.hostname();
-        String cure = hasFullDisk(node) ? "free its disk; it then goes on by itself" : "run `panal doctor` on " + name;
+        String cure = hasFullDisk(node) ? "free or repair its disk; it then goes on by itself" : "run `panal doctor` on " + name;
         if (lacksVote(node, seen)) {
             String reason = node.waitsFor().isEmpty()
                     ? "it does not answer the leader at "

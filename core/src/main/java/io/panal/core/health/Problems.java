@@ -104,7 +104,23 @@ public final class Problems {
     private static List<Problem> sorted(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
+        List.copyOf(byId.values()).stream()
+                .filter(problem -> problem.kind() == Kind.DAEMON || problem.kind() == Kind.LEADER)
+                .filter(problem -> problem.severity() == Severity.CRITICAL)
+                .forEach(slow -> blameHost(slow, byId));
         return Effects.arranged(byId.values());
+    }
+
+    /// A daemon is slow if its host waits for a disk or for processors, and that is then as severe.
+    private static void blameHost(Problem slow, Map<String, Problem> byId) {
+        Stream.of(Kind.DISK, Kind.PROCESSES)
+                .map(kind -> Problem.of(slow.object(), Condition.note(kind, "", "").withSubject(Condition.STALL)))
+                .flatMap(possible -> Stream.ofNullable(byId.get(possible.id())))
+                .findFirst()
+                .ifPresent(stall -> {
+                    byId.put(stall.id(), stall.withSeverity(slow.severity()));
+                    byId.put(slow.id(), slow.following(slow.object().id()));
+                });
     }
 
     /// The most severe problems, and a note that counts the others. Alerts need the whole list.

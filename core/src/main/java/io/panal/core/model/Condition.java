@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Something that is wrong, with what to do about it. A node reports those that it observes; it may be hostile, so
 /// the texts are cut.
@@ -16,6 +17,9 @@ import java.util.Objects;
 public record Condition(Kind kind, String subject, Severity severity, Instant since, String cause, String cure) {
     /// So many of one node are stored, the most severe ones first.
     public static final int OF_NODE_MAX = 20;
+
+    /// The subject of a disk or of processors for which the whole host waits, and so its daemon too.
+    public static final String STALL = "stall";
 
     private static final int SUBJECT_CHARACTERS_MAX = 200;
     private static final int TEXT_CHARACTERS_MAX = 1000;
@@ -40,8 +44,11 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         RUNTIME,
         /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
         /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with a full disk cannot vote.
+        /// Or the node's test write fails, finds the file system frozen for 10 seconds, or does not reach
+        /// the disk in 20.
         ///
-        /// Run `docker system df` on that node, and [free some space](nodes.md#disk-space).
+        /// Run `docker system df` on that node, and [free some space](nodes.md#disk-space). For a
+        /// write that fails or waits, run the command that the message names.
         DISK,
         /// The containers' share of the memory, or the host's memory, is nearly used up; new tasks then avoid
         /// the node. Or the kernel has killed a process of a running container in the last ten minutes, which
@@ -52,6 +59,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// At most 20 processes are left for containers. New tasks avoid the node.
         ///
         /// Find the container with `docker stats`, and give its service a limit with `--limit-pids`.
+        ///
+        /// Or processor time has run out: for half a minute, containers have waited for a processor 90 % of
+        /// the time, or the machine has been held at its own limit. Busy processors alone are no problem.
+        /// The message names who uses them: limit that service with `--limit-cpu`, or add processors.
         PROCESSES,
         /// The host's clock is not synchronised, or differs from the leader's by 10 seconds. If most nodes
         /// differ, the message names the leader. Certificates and schedules depend on the clock.
@@ -67,6 +78,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Run `panal doctor --fix` on that node. `panal network doctor` compares its kernel with what the
         /// swarm wants.
+        ///
+        /// Or the kernel's table of connections is 90 % full. Or none of the host's name servers answers,
+        /// although one has answered a task before, or tasks have been asking for outside names for 30
+        /// seconds. "No such name" is an answer. The message has the cure.
         NETWORKS,
         /// The node is locked, a file of its swarm is damaged, or it reaches no leader.
         ///
@@ -106,6 +121,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Bring the node back, [move the volume](../guides/move-a-volume.md), or
         /// [restore it on another node](../guides/lost-node.md).
+        ///
+        /// Or another file system than the data root's, which a container mounts, does not answer. If the
+        /// container may write to it, it is also named when it is frozen, 95 % full or read-only.
         VOLUMES,
         /// HAProxy does not run on a node, a route has no certificate, or a task does not listen on the
         /// route's port.
@@ -122,6 +140,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).
+        ///
+        /// Nodes also name a task that has listened on none of its published TCP ports for 30 seconds, and
+        /// one that its `--limit-cpu` holds back all the time. That is a note if it listens on no port.
         SERVICES,
         /// A stored `io.panal.*` label is unknown, misplaced or wrong, or two services give a volume labels that
         /// contradict each other. An earlier release may have accepted it. The object's other labels still
@@ -187,6 +208,19 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
 
     public Condition withSubject(String next) {
         return new Condition(kind, next, severity, since, cause, cure);
+    }
+
+    /// For what a node observes of a service's tasks. The leader lists it as that service's problem.
+    ///
+    /// @param aspect tells the conditions of one service apart
+    public Condition aboutService(String name, String aspect) {
+        return new Condition(Kind.SERVICES, name + "/" + aspect, severity, since, cause, cure);
+    }
+
+    /// The name that [#aboutService] has set.
+    public Optional<String> service() {
+        int slash = subject.indexOf('/');
+        return kind == Kind.SERVICES && slash > 0 ? Optional.of(subject.substring(0, slash)) : Optional.empty();
     }
 
     public Condition withSince(Instant next) {

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,13 @@ public enum Cure {
     RESERVE_MEMORY("stop other programs of that host, or keep more back for them with reserved-memory in daemon.json"),
     STOP_PROGRAMS("stop other programs of that host"),
     RAISE_LIMIT("raise that limit, or make its program use less"),
+    LIMIT_CONTAINER_CPU("add processors, or set a limit on that node: `docker update --cpus %s %s`"),
+    LIMIT_SERVICE_CPU("add processors or nodes, or set a limit: `docker service update --limit-cpu %s %s`"),
+    RAISE_SERVICE_CPU("add tasks, or raise the limit: `docker service update --limit-cpu %s %s`"),
+    FIND_PROGRAMS("`top` on that node shows its programs; stop them, or add processors"),
+    ADD_PROCESSORS("give that machine more processor time, or move tasks to other nodes"),
+    REPAIR_NAMES("repair that server or the way to it, or name another in `/etc/resolv.conf` of that node; tasks need no restart"),
+    TRACK_MORE("unless it is a flood, run on that node: `sysctl -w net.netfilter.nf_conntrack_max=%d`"),
     CHECK_NETWORK("some pass, so check the network between the hosts, and their load"),
     OPEN_DATA_PATH(
             "%s reaches %s, so open %d/udp between them in both directions; `panal network doctor` checks their kernels"),
@@ -44,11 +52,14 @@ public enum Cure {
     RESTART_DAEMON("on that node, run `systemctl restart panal`"),
     RESTORE_SHARE("bring its server back; `findmnt --nocanonicalize` on that node names it"),
     REPAIR_DISK("`dmesg` on that node says why; repair the file system"),
+    THAW_DISK("unless a snapshot is being taken, run on that node: `fsfreeze --unfreeze %s`"),
+    CHECK_DISK("`dmesg` on that node shows the disk's errors; without any, it is overloaded"),
     FREE_SPACE("on that node, remove files or enlarge the disk: `du -xah %s | sort -h | tail` shows the largest"),
     FREE_INODES("on that node, remove small files: `du -x --inodes %s | sort -n | tail` shows where they are"),
     SET_CLOCK("on that node, run `timedatectl set-ntp true`"),
     SEE_INFO("`docker info` on that node says why"),
     CORRECT_PORT("write the container's own port into the label, and let the program listen on 0.0.0.0"),
+    CORRECT_TARGET("publish the container's own port as the target, and let the program listen on 0.0.0.0"),
     ASK_NODE("run `panal doctor` on that node");
 
     private final String format;
@@ -72,7 +83,7 @@ public enum Cure {
     public static String vetted(String text, Predicate<String> isHosted) {
         for (Cure cure : values()) {
             Matcher values = cure.pattern.matcher(text);
-            boolean changesService = cure == LIMIT_SERVICE_MEMORY || cure == LIMIT_SERVICE_PROCESSES;
+            boolean changesService = List.of(LIMIT_SERVICE_MEMORY, LIMIT_SERVICE_PROCESSES, LIMIT_SERVICE_CPU, RAISE_SERVICE_CPU).contains(cure);
             if (values.matches() && (!changesService || isHosted.test(values.group(2)))) {
                 return text;
             }

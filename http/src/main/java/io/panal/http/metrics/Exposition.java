@@ -45,7 +45,7 @@ public final class Exposition {
             return this;
         }
 
-        private void sample(Map<String, String> labels, double value) {
+        public void sample(Map<String, String> labels, double value) {
             line(metric.word(), checked(labels), shown(value));
         }
 

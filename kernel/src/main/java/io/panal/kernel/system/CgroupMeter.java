@@ -9,7 +9,7 @@ import java.io.InputStream;
 ///
 /// It reads all files into one buffer, so that measuring hundreds of groups leaves little garbage.
 public final class CgroupMeter {
-    private static final long NANOS_PER_TICK = 10_000_000;
+    static final long NANOS_PER_TICK = 10_000_000;
 
     private final String mount;
     private final String proc;
@@ -38,18 +38,23 @@ public final class CgroupMeter {
     public Reading of(String group) throws IOException {
         if (isUnified) {
             return new Reading(
-                    1000 * number(mount + group + "/cpu.stat", "usage_usec "),
+                    cpuNanos(group),
                     Math.max(
                             0,
                             number(mount + group + "/memory.current", "")
                                     - number(mount + group + "/memory.stat", "inactive_file ")));
         }
         return new Reading(
-                number(mount + "/cpuacct" + group + "/cpuacct.usage", ""),
+                cpuNanos(group),
                 Math.max(
                         0,
                         number(mount + "/memory" + group + "/memory.usage_in_bytes", "")
                                 - number(mount + "/memory" + group + "/memory.stat", "total_inactive_file ")));
+    }
+
+    /// Only the processor time of [#of].
+    public long cpuNanos(String group) throws IOException {
+        return isUnified ? 1000 * number(mount + group + "/cpu.stat", "usage_usec ") : number(mount + "/cpuacct" + group + "/cpuacct.usage", "");
     }
 
     /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root
@@ -75,6 +80,16 @@ public final class CgroupMeter {
     long number(String file, String name) throws IOException {
         read(file);
         return numberAfter(name, 0);
+    }
+
+    /// The number at the end of a file's first line.
+    long lastOfFirstLine(String file) throws IOException {
+        read(file);
+        long number = 0;
+        for (int at = 0; at < length && text[at] != '\n'; at++) {
+            number = text[at] >= '0' && text[at] <= '9' ? number * 10 + text[at] - '0' : 0;
+        }
+        return number;
     }
 
     private void read(String file) throws IOException {

@@ -38,11 +38,6 @@ public final class MountProbes {
         }
     }
 
-    /// Asks a path without waiting; [#silentFor] has the result.
-    public static void ask(Path path) {
-        Probe _ = OPEN.computeIfAbsent(path, MountProbes::start);
-    }
-
     /// The paths that were asked at least so long ago, and have not answered; sorted.
     public static List<Path> silentFor(Duration time) {
         return OPEN.entrySet().stream()

@@ -68,6 +68,7 @@ public final class Dataplane implements Closeable {
     private final HostFirewall firewall;
     private final DriftCheck driftCheck;
     private final PeriodicCheck periodicCheck;
+    private final HostProbes probes;
     /// The last orders. They still contain tasks on unresponsive nodes, unlike the state of [TaskAttachments].
     private Optional<NetworkState> orders = Optional.empty();
     private volatile List<String> problems = List.of();
@@ -157,8 +158,9 @@ public final class Dataplane implements Closeable {
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();
-        tasks = new LocalTasks(
-                Resolver.start(place.upstream()), tuning.replyRouting(), EarlierNames.take(place.names()));
+        Resolver resolver = Resolver.start(place.upstream());
+        probes = new HostProbes(resolver.watch());
+        tasks = new LocalTasks(resolver, tuning.replyRouting(), EarlierNames.take(place.names()));
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
@@ -409,6 +411,10 @@ public final class Dataplane implements Closeable {
     /// The result of the last [#apply], and what firewalls block.
     public List<String> problems() {
         return Stream.concat(problems.stream(), firewall.problems().stream()).toList();
+    }
+
+    public HostProbes probes() {
+        return probes;
     }
 
     /// Whether the host forwards strangers' packets because the data plane has switched forwarding on.

@@ -59,6 +59,7 @@ public final class Resolver implements Closeable {
 
     private final Selector selector;
     private final UpstreamServers upstream;
+    private final UpstreamWatch watch;
     private final Map<String, Sockets> served = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Client> added = new ConcurrentLinkedQueue<>();
     /// For the connections and forwarded queries of all tasks.
@@ -71,6 +72,7 @@ public final class Resolver implements Closeable {
     private Resolver(Selector selector, UpstreamServers upstream) {
         this.selector = selector;
         this.upstream = upstream;
+        watch = new UpstreamWatch(upstream);
     }
 
     /// A task that sends queries.
@@ -149,6 +151,10 @@ public final class Resolver implements Closeable {
         Resolver resolver = new Resolver(Selector.open(), upstream);
         LastingThreads.platform("resolver").start(resolver::run);
         return resolver;
+    }
+
+    public UpstreamWatch watch() {
+        return watch;
     }
 
     /// Sets the cluster's names.
@@ -368,8 +374,13 @@ public final class Resolver implements Closeable {
     }
 
     private ByteBuffer askServers(Client client, DnsMessage query, boolean datagram) {
-        return TASKS_OF_SERVICE.matcher(query.name()).matches()
-                ? query.noSuchName()
-                : upstream.ask(query, client.servers(upstream), datagram).orElseGet(query::failure);
+        if (TASKS_OF_SERVICE.matcher(query.name()).matches()) {
+            return query.noSuchName();
+        }
+        Optional<ByteBuffer> response = upstream.ask(query, client.servers(upstream), datagram);
+        if (client.servers().isEmpty() && client.outside()) {
+            watch.saw(query, response);
+        }
+        return response.orElseGet(query::failure);
     }
 }

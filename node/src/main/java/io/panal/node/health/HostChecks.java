@@ -4,11 +4,12 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.health.ConditionHistory;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.SpareCarriers;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.kernel.time.Waits;
 import io.panal.node.manager.ChangeSignal;
@@ -48,6 +49,7 @@ final class HostChecks implements AutoCloseable {
     private final Map<Kind, Check> checks;
     private final Runnable changed;
     private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
+    private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::provide);
     private volatile List<Condition> conditions = List.of();
 
     HostChecks(Map<Kind, Check> checks, Runnable changed) {
@@ -57,6 +59,7 @@ final class HostChecks implements AutoCloseable {
 
     void start() {
         thread.start();
+        carriers.start();
     }
 
     /// The conditions of the last look. If a look hangs, [Waits] says so.
@@ -137,5 +140,6 @@ final class HostChecks implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
+        carriers.interrupt();
     }
 }

@@ -3,6 +3,8 @@ package io.panal.node.health;
 import static java.lang.System.Logger.Level.DEBUG;
 
 import io.panal.consensus.log.Member;
+import io.panal.containers.watch.DiskWatch;
+import io.panal.containers.watch.ProcessorWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.api.Standing;
 import io.panal.core.health.ConditionHistory;
@@ -11,8 +13,8 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -34,6 +36,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +66,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private volatile Supplier<List<Condition>> ofEngine = List::of;
     private volatile Runnable usersChanged = () -> {};
 
-    private record Running(SwarmNode node, HostChecks checks) {}
+    private record Running(SwarmNode node, HostChecks checks, DiskWatch disks, ProcessorWatch processors) {}
 
     /// @param broken ends the process
     public NodeHealth(Consumer<String> broken) {
@@ -72,10 +75,13 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     public void start(WatchedHost host, SwarmNode node) {
         host.proxy().watch(node::session, () -> around);
-        var all = host.checks(node, () -> around);
+        var directories = host.options().directories();
+        var disks = new DiskWatch(host.containers(), directories.data(), directories.run());
+        var processors = new ProcessorWatch(host.containers(), directories.controlGroup());
+        var all = host.checks(node, () -> around, disks, processors);
         all.put(Kind.DAEMON, () -> ofEngine.get());
         var checks = new HostChecks(all, node::reportConditions);
-        running = Optional.of(new Running(node, checks));
+        running = Optional.of(new Running(node, checks, disks, processors));
         checks.start();
     }
 
@@ -89,13 +95,17 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     @Override
     public List<Condition> conditions() {
-        List<Condition> ofHost =
-                running.map(started -> started.checks().conditions()).orElse(List.of());
+        List<Condition> found = new ArrayList<>();
         List<Waits.Late> late = Waits.late();
-        return late.isEmpty()
-                ? ofHost
-                : Stream.concat(ofHost.stream(), late.stream().map(this::conditionOf))
-                        .toList();
+        running.ifPresent(started -> {
+            started.disks().stall().ifPresent(found::add);
+            found.addAll(started.checks().conditions());
+            if (!late.isEmpty() && found.stream().map(Condition::subject).noneMatch(Condition.STALL::equals)) {
+                started.processors().causeOfDelays().ifPresent(found::add);
+            }
+        });
+        late.forEach(work -> found.add(conditionOf(work)));
+        return found;
     }
 
     private Condition conditionOf(Waits.Late late) {

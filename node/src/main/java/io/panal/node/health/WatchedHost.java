@@ -5,10 +5,12 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
 import io.panal.containers.specification.VolumeMounts;
+import io.panal.containers.watch.DiskWatch;
+import io.panal.containers.watch.ProcessorWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
@@ -35,32 +37,23 @@ import java.util.stream.Stream;
 
 /// The parts of this host that are checked, and the checks that none of them has itself.
 public record WatchedHost(DaemonOptions options, Containers containers, Dataplane dataplane, HttpsProxy proxy) {
-    /// A halted manager goes on with so much.
-    public static final long FREE_BYTES_MIN = 64 << 20;
-    /// A container needs some dozens.
-    private static final long FREE_INODES_MIN = 100;
-    /// With less than one part in so many, the next image may fill a disk.
-    private static final int PARTS = 20;
     /// A backup pauses a task too, for seconds.
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
-    Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around) {
+    Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, ProcessorWatch processors) {
         var reserve = new HostReserve(
                 new CgroupShares(), options.directories().controlGroup(), options.reservedMemoryBytes(), this::tenants);
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
+        // First, because the other checks may wait for a disk that stands still.
+        checks.put(Kind.DISK, disks::dataRoot);
         checks.put(Kind.MEMORY, reserve::memory);
-        checks.put(Kind.PROCESSES, reserve::processes);
+        checks.put(Kind.PROCESSES, () -> Stream.concat(reserve.processes().stream(), processors.look().stream()).toList());
         HostChecks.Check runtime = containers.runtimeWatch()::look;
         Map<String, Deadline> pauses = new HashMap<>();
         checks.put(
                 Kind.RUNTIME,
                 () -> Stream.concat(runtime.look().stream(), paused(pauses)).toList());
-        checks.put(
-                Kind.DISK,
-                () -> disk(
-                        options.directories().data(),
-                        DiskSpace.of(options.directories().data())));
-        checks.put(Kind.VOLUMES, this::mounts);
+        checks.put(Kind.VOLUMES, disks::mounts);
         checks.put(Kind.CLOCK, () -> clock(around.get().clockAhead()));
         checks.put(Kind.CERTIFICATES, () -> certificates(node));
         checks.put(
@@ -68,7 +61,8 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 () -> node.portProblem()
                         .map(reason -> List.of(Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
                         .orElse(List.of()));
-        checks.put(Kind.NETWORKS, this::networks);
+        checks.put(Kind.NETWORKS, () -> Stream.concat(networks().stream(), dataplane.probes().look()).toList());
+        checks.put(Kind.SERVICES, proxy::closedPublishedPorts);
         checks.put(Kind.ROUTES, this::routes);
         var probes = new PeerProbes();
         checks.put(Kind.PEERS, () -> probes.look(around.get()));
@@ -94,24 +88,6 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .withSubject("paused " + name));
     }
 
-    /// Each look asks the paths, and the next one finds those that have not answered.
-    private List<Condition> mounts() throws IOException {
-        for (Container container : containers.list()) {
-            if (container.state().isRunning()) {
-                VolumeMounts.userPaths(container.plan()).stream()
-                        .filter(path -> !path.startsWith(options.directories().run()))
-                        .forEach(MountProbes::ask);
-            }
-        }
-        return MountProbes.silentFor(Duration.ofSeconds(10)).stream()
-                .map(path -> Condition.warning(
-                                Kind.VOLUMES,
-                                "the file system of %s does not answer, so its containers wait".formatted(path),
-                                Cure.RESTORE_SHARE.text())
-                        .withSubject(path.toString()))
-                .toList();
-    }
-
     private List<HostReserve.Tenant> tenants() {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
@@ -122,34 +98,6 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 : "",
                         containers.cgroup(container)))
                 .toList();
-    }
-
-    /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
-    static List<Condition> disk(Path data, DiskSpace space) {
-        String cure = Cure.FREE_SPACE.text(data);
-        List<Condition> found = new ArrayList<>();
-        if (space.isReadOnly()) {
-            found.add(Condition.critical(
-                    Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text()));
-        } else if (space.freeBytes() < FREE_BYTES_MIN) {
-            found.add(Condition.critical(
-                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
-        } else if (space.freeBytes() < space.bytes() / PARTS) {
-            found.add(Condition.warning(
-                    Kind.DISK,
-                    "the disk of %s is %d %% full".formatted(data, 100 - 100 * space.freeBytes() / space.bytes()),
-                    cure));
-        }
-        if (space.freeInodes() < space.inodes() / PARTS) {
-            String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
-                    .formatted(data, space.freeInodes(), space.inodes());
-            String few = Cure.FREE_INODES.text(data);
-            found.add((space.freeInodes() < FREE_INODES_MIN
-                            ? Condition.critical(Kind.DISK, cause, few)
-                            : Condition.warning(Kind.DISK, cause, few))
-                    .withSubject("inodes"));
-        }
-        return found;
     }
 
     private static List<Condition> clock(Duration ahead) {

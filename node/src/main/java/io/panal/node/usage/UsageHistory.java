@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.stream.LongStream;
 
 /// The last hour of one node: a ring for the host, and one of 2 KB for each service that ran here.
 final class UsageHistory {
@@ -23,6 +24,7 @@ final class UsageHistory {
 
     private final Ring host = new Ring();
     private final SequencedMap<Owner, Ring> services = new LinkedHashMap<>();
+    private final Map<String, long[]> pressure = new HashMap<>();
     private long newest = Long.MIN_VALUE;
 
     /// @param service its id
@@ -64,6 +66,10 @@ final class UsageHistory {
         }
     }
 
+    synchronized void addPressure(long step, String resource, long percent) {
+        pressure.computeIfAbsent(resource, _ -> new long[STEPS])[place(step)] = percent;
+    }
+
     /// @param now the present step, whose measurement may still be under way
     synchronized UsageReport report(Question question, long now) {
         long first = newest == now - 1 ? newest : now;
@@ -86,7 +92,9 @@ final class UsageHistory {
             cpu.add(isMeasured ? amount.cpu() : GAP);
             memory.add(isMeasured ? amount.memory() : GAP);
         }
-        return new UsageReport(cpu, memory, present);
+        Map<String, List<Long>> waits = new HashMap<>();
+        pressure.forEach((resource, ring) -> waits.put(resource, LongStream.range(0, STEPS).mapToObj(age -> ring[place(first - age)]).toList()));
+        return new UsageReport(cpu, memory, present, question.equals(Question.HOST) ? waits : Map.of());
     }
 
     private static Amount sum(List<Ring> rings, long step) {

@@ -2,9 +2,11 @@ package io.panal.node.usage;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
-import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.CgroupMeter.Reading;
+import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.PressureMeter.Resource;
+import io.panal.kernel.system.PressureMeter;
 import io.panal.node.usage.UsageHistory.Owner;
 import io.panal.node.usage.UsageReport.Amount;
 import java.io.IOException;
@@ -21,6 +23,7 @@ public final class UsageRecorder implements AutoCloseable {
 
     private final Containers containers;
     private final CgroupMeter meter = new CgroupMeter();
+    private final PressureMeter pressure = new PressureMeter();
     private final UsageHistory history = new UsageHistory();
     private final long begin = System.nanoTime();
     private final Thread thread;
@@ -28,7 +31,7 @@ public final class UsageRecorder implements AutoCloseable {
     /// The kernel's counters at one time.
     ///
     /// @param tasks the readings, by the id of their container
-    private record Counters(long atNanos, Reading host, Map<String, Reading> tasks, Map<String, Owner> owners) {}
+    private record Counters(long atNanos, Reading host, Map<String, Reading> tasks, Map<String, Owner> owners, Map<Resource, Long> waited) {}
 
     public UsageRecorder(Containers containers) {
         this.containers = containers;
@@ -76,7 +79,7 @@ public final class UsageRecorder implements AutoCloseable {
             }
         }
         try {
-            return Optional.of(new Counters(elapsedNanos(), meter.ofHost(), tasks, owners));
+            return Optional.of(new Counters(elapsedNanos(), meter.ofHost(), tasks, owners, pressure.ofHost()));
         } catch (IOException unread) {
             LOG.log(Level.DEBUG, () -> "could not measure the host reason=" + unread.getMessage());
             return Optional.empty();
@@ -102,7 +105,9 @@ public final class UsageRecorder implements AutoCloseable {
                 services.merge(owner, used(previous, reading, nanos), Amount::plus);
             }
         });
-        history.add(now.atNanos() / STEP_NANOS, used(before.host(), now.host(), nanos), services);
+        long step = now.atNanos() / STEP_NANOS;
+        now.waited().forEach((what, total) -> history.addPressure(step, what.word(), 100 * (total - before.waited().getOrDefault(what, total)) / nanos));
+        history.add(step, used(before.host(), now.host(), nanos), services);
     }
 
     private static Amount used(Reading before, Reading now, long nanos) {

@@ -10,7 +10,8 @@ import java.util.Map;
 ///
 /// @param cpu the newest first; [#GAP] where the node did not measure
 /// @param services what each service that was asked for uses now, by id
-public record UsageReport(List<Long> cpu, List<Long> memory, Map<String, Amount> services) {
+/// @param pressure by resource, the percentage of each step in which some process has waited; only of a host
+public record UsageReport(List<Long> cpu, List<Long> memory, Map<String, Amount> services, Map<String, List<Long>> pressure) {
     public static final Duration STEP = Duration.ofSeconds(15);
     public static final int STEPS = 240;
     public static final long GAP = -1;
@@ -22,6 +23,7 @@ public record UsageReport(List<Long> cpu, List<Long> memory, Map<String, Amount>
         cpu = List.copyOf(cpu);
         memory = List.copyOf(memory);
         services = Map.copyOf(services);
+        pressure = Map.copyOf(pressure);
         if (cpu.size() != STEPS || memory.size() != STEPS) {
             throw new IllegalArgumentException("a report has %d steps".formatted(STEPS));
         }

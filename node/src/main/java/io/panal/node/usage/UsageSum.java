@@ -5,7 +5,9 @@ import static io.panal.node.usage.UsageReport.STEPS;
 
 import io.panal.core.model.Node;
 import io.panal.core.text.Printable;
+import io.panal.kernel.system.PressureMeter.Resource;
 import io.panal.node.usage.UsageReport.Amount;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ final class UsageSum {
     private final Map<String, Amount> nodes = new HashMap<>();
     private final Map<String, Amount> services = new HashMap<>();
     private final Map<Node, String> silent = new LinkedHashMap<>();
+    private final Map<String, long[]> pressure = new HashMap<>();
     private final Set<String> known;
 
     /// @param known ids of services; a node cannot add others
@@ -37,6 +40,13 @@ final class UsageSum {
                 cpu[step] += report.cpu().get(step);
                 memory[step] += report.memory().get(step);
                 measuring[step]++;
+            }
+        }
+        for (Resource resource : Resource.values()) {
+            List<Long> waits = report.pressure().getOrDefault(resource.word(), List.of());
+            if (waits.size() == STEPS) {
+                long[] worst = pressure.computeIfAbsent(resource.word(), _ -> new long[STEPS]);
+                Arrays.setAll(worst, at -> Math.clamp(report.cpu().get(at) == GAP ? 0 : waits.get(at), worst[at], 100));
             }
         }
         if (report.cpu().getFirst() != GAP) {
@@ -60,8 +70,12 @@ final class UsageSum {
         ArrayNode cores = response.putArray("Cpu");
         ArrayNode bytes = response.putArray("Memory");
         ArrayNode counts = response.putArray("Measuring");
+        ObjectNode waits = response.putObject("Pressure");
         for (int step = STEPS - 1; step >= 0; step--) {
             counts.add(measuring[step]);
+            for (var worst : pressure.entrySet()) {
+                waits.withArrayProperty(worst.getKey()).add(measuring[step] == 0 ? null : worst.getValue()[step]);
+            }
             if (measuring[step] == 0) {
                 cores.addNull();
                 bytes.addNull();

@@ -148,6 +148,9 @@ public final class TaskWork implements AutoCloseable {
         networks.keepTasks(connected::contains);
         agent.accept(new AgentEvent.Found(found));
         found.stream()
+                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.WARMING)
+                .forEach(each -> followChecks(each.task(), each.containerId()));
+        found.stream()
                 .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
                 .forEach(each -> healthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
     }
@@ -406,6 +409,7 @@ public final class TaskWork implements AutoCloseable {
             agent.accept(new AgentEvent.Warming(task, pid));
             // The health check may have had a result before the agent knew that there is one.
             healthChanged(task, container, health.get().status());
+            followChecks(task, container);
         } else if (pid == 0 || !isAwaited(task, started.get(), pid)) {
             agent.accept(new AgentEvent.Started(task, pid));
         }
@@ -450,6 +454,22 @@ public final class TaskWork implements AutoCloseable {
             case HEALTHY -> agent.accept(new AgentEvent.Healthy(task));
             case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task, checkOutput(container)));
         }
+    }
+
+    /// Each new output is a write to the swarm's state, so the pauses grow.
+    private void followChecks(Id<Task> task, String container) {
+        threads.execute(() -> Interrupts.runOrReturn(() -> {
+            for (int seconds = 5; isStarting(container); seconds = Math.min(60, seconds + 5)) {
+                Thread.sleep(Duration.ofSeconds(seconds));
+                agent.accept(new AgentEvent.CheckFailed(task, checkOutput(container)));
+            }
+        }));
+    }
+
+    private boolean isStarting(String container) {
+        return containers.find(container)
+                .filter(found -> found.state().isRunning() && condition(found) == AgentEvent.FoundTask.Condition.WARMING)
+                .isPresent();
     }
 
     /// The output of the last health check that has failed.

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProblemsIT {
     private static final String SLEEP = "exec sleep 9999";
+    private static final String IS_LOOP = "findmnt -no SOURCE -T /var/lib/panal | grep -q ^/dev/loop && ";
     private static final String DAEMON = "$(pgrep -f '^[^ ]*java .*Main daemon')";
 
     /// Stops one thread until this program ends: ptrace(2), `PTRACE_SEIZE` and `PTRACE_INTERRUPT`.
@@ -42,6 +43,14 @@ class ProblemsIT {
                 nft "table ip nat { chain out { type nat hook postrouting priority 100; oifname eth0 masquerade; }; chain in { type nat hook prerouting priority -100; }; }"'
             ip route add default via 172.31.9.1
             """;
+
+    /// A DNS server that knows no name. Takes its address.
+    private static final String NAMES = """
+            setsid perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalAddr => "%s:53", Proto => "udp");
+                while ($s->recv($q, 512)) { substr($q, 2, 2) = pack("n", 0x8183); $s->send($q) }' >/dev/null 2>&1 &
+            """;
+
+    private static final String SPIN = "for n in $(seq $((3 * $(nproc)))); do while :; do :; done & done; ";
 
     private final Place place = Place.make();
     private ImageRegistry registry;
@@ -108,6 +117,15 @@ class ProblemsIT {
                         "disk: node three: the disk of /var/lib/panal is full",
                         () -> place.inside("three", "cat /dev/zero >/var/lib/panal/ballast"),
                         this::cureDisk),
+                new Row("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
+                    assertThat(place.inside("three", "panal doctor").said()).contains("is frozen");
+                    run("three", command);
+                }),
+                new Row("processes: node small: tasks wait for processor time", this::starveTasks, this::cureProcessors),
+                new Row(
+                        "networks: node small: tasks cannot resolve outside names: no answer comes from the DNS server 127.0.0.9",
+                        this::silenceNames,
+                        file -> run("small", NAMES.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
                 new Row("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
     }
 
@@ -122,8 +140,9 @@ class ProblemsIT {
         String said = Eventually.holds(row.named(), () -> doctor("two"), text -> text.contains(row.named()));
         Duration named = broken.elapsed();
         String node = row.named().split(":", 3)[1];
-        // A busy host may delay any daemon's turn.
+        // A busy host may delay any daemon's turn, and is then named as the cause.
         assertThat(said.lines()
+                        .filter(line -> !line.matches(".*which it shares with others.*\\(critical.*"))
                         .filter(line -> line.matches("WRONG +\\w+: node .*") && !line.contains("takes more than")))
                 .allMatch(line -> line.contains(node));
         assertThat(said).doesNotContain("--force");
@@ -139,6 +158,7 @@ class ProblemsIT {
 
     @AfterEach
     void removeServices() {
+        place.inside("three", IS_LOOP + "fsfreeze --unfreeze /var/lib/panal");
         ask("one", "service ls -q").lines().forEach(id -> ask("one", "service rm " + id));
     }
 
@@ -234,6 +254,56 @@ class ProblemsIT {
         assertThat(doctor("three")).contains("is full").doesNotContain("force-new-cluster", "ok     quorum");
         assertThat(run("three", command)).contains("ballast");
         run("three", "rm /var/lib/panal/ballast");
+    }
+
+    /// The new tasks make more of the daemon's threads wait than a small host has processors.
+    private void freezeDisk() {
+        run("three", IS_LOOP + "fsfreeze --freeze /var/lib/panal");
+        create("late", "--constraint=node.hostname==three --replicas=4", SLEEP);
+    }
+
+    private void starveTasks() {
+        onSmall("spin", SPIN + SLEEP);
+    }
+
+    private void cureProcessors(String command) {
+        assertThat(command).matches("docker service update --limit-cpu [0-9.]+ spin");
+        if (Commands.run("cat", "/proc/pressure/cpu").isWell()) {
+            assertThat(get("small", "/metrics")).contains("panal_pressure_waiting_seconds_total{resource=\"cpu\"}");
+        }
+        run("one", command + " -d");
+    }
+
+    private void silenceNames() {
+        run("small", NAMES.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
+        onSmall("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
+        Eventually.asserted(() -> assertThat(ask("one", "service logs asks")).contains("NXDOMAIN"));
+        run("small", "kill -STOP $(cat /run/names.pid)");
+    }
+
+    /// All at once, because each takes half a minute.
+    @Test
+    void whatOnlyANodeSeesOfItsTasksIsNamedAndCured() {
+        String small = "--constraint=node.hostname==small ";
+        run("small", "mkdir -p /mnt/disk; mount -t tmpfs -o size=1m disk /mnt/disk");
+        create("fills", small + "--mount=type=bind,src=/mnt/disk,dst=/d", "cat /dev/zero >/d/ballast; " + SLEEP);
+        create("deaf", small + "--publish=8081:80", "exec httpd -f -p 81");
+        create("tight", small + "--limit-cpu=0.02", "httpd; while :; do :; done");
+        create("warms", small + "--health-cmd=/ready --health-start-period=1h --health-interval=2s", SLEEP);
+
+        Eventually.asserted(() -> assertThat(doctor("two")).contains(
+                "WRONG  volumes: node small: the disk of /mnt/disk, to which a container may write, is 100 % full",
+                "WRONG  services: service deaf: on small, task deaf.1 listens on 81, not on the target port 80",
+                "WRONG  services: service tight: on small, a task waits for processor time at its own limit",
+                "`docker service update --limit-cpu 1 tight`")
+                .containsPattern("service warms: a task is not ready on small: its health check fails: .*/ready: not found"));
+        assertThat(ask("one", "service why warms")).contains("warms.1: starting, its health check fails");
+
+        run("small", "rm /mnt/disk/ballast; mount -o remount,ro /mnt/disk");
+        Eventually.asserted(() -> assertThat(doctor("two")).contains("has become read-only"));
+        run("small", "mount -o remount,rw /mnt/disk; docker exec $(docker ps -qf name=deaf) httpd");
+        run("one", "docker service update -d --limit-cpu 1 tight; docker service update -d --health-cmd true warms");
+        awaitHealth();
     }
 
     private void joinBehindNat() {

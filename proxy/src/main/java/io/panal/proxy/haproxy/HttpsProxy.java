@@ -135,6 +135,11 @@ public final class HttpsProxy implements AutoCloseable {
         return ports.closed(ordered);
     }
 
+    /// The services with a ready task on this node that listens on none of its published ports.
+    public List<io.panal.core.model.Condition> closedPublishedPorts() {
+        return ports.closedPublished(ordered);
+    }
+
     /// Whether requests wait for a task of a service, because its last one is being replaced.
     public boolean awaits(Id<Service> service, int port) {
         return applied.awaited(Instant.now()).contains(Sites.target(service, port));

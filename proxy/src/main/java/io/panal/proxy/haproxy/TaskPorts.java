@@ -1,15 +1,25 @@
 package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
+import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteRule;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +30,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds this node's ready tasks that do not listen on their routes' ports. Safe for concurrent use.
+/// Finds this node's ready tasks that do not listen on their routed or published ports. Thread-safe.
 ///
 /// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
 final class TaskPorts {
@@ -30,10 +40,15 @@ final class TaskPorts {
     /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
     private static final int LAST_PORT_SHOWN = 65_000;
 
+    private static final Duration START_GRACE = Duration.ofSeconds(29);
+
     private final Dataplane dataplane;
 
     /// A dashboard asks every few seconds, so a task that has listened once is not looked at again.
     private Set<TaskPort> listening = Set.of();
+
+    /// By task with published ports: when it must listen; empty once it has.
+    private Map<String, Optional<Deadline>> published = Map.of();
 
     private record TaskPort(String task, int port) {}
 
@@ -53,7 +68,7 @@ final class TaskPorts {
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
                         new TaskPort(id(task), port),
-                        taskPort -> listening.contains(taskPort) ? Optional.empty() : reason(task, port));
+                        taskPort -> listening.contains(taskPort) ? Optional.empty() : reason(task, port, "label's"));
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
                 }
@@ -69,6 +84,46 @@ final class TaskPorts {
         return closed;
     }
 
+    /// Many services publish a port that they do not use, so a task counts only if all of them refuse.
+    synchronized List<Condition> closedPublished(NetworkOrders orders) {
+        Map<String, Condition> found = new TreeMap<>();
+        Map<String, Optional<Deadline>> next = new HashMap<>();
+        for (NetworkOrders.Overlay overlay : orders.overlays()) {
+            for (NetworkOrders.Balanced service : overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
+                closedPublished(service, next).ifPresent(cause -> found.put(service.name(),
+                        Condition.warning(Condition.Kind.SERVICES, cause, Cure.CORRECT_TARGET.text()).aboutService(service.name(), "port")));
+            }
+        }
+        published = next;
+        return List.copyOf(found.values());
+    }
+
+    private Optional<String> closedPublished(NetworkOrders.Balanced service, Map<String, Optional<Deadline>> next) {
+        Optional<String> cause = Optional.empty();
+        if (service.ports().isEmpty() || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
+            return cause;
+        }
+        for (NetworkOrders.Backend task : service.backends()) {
+            if (task.lacksPorts() || dataplane.attached(id(task)).isEmpty()) {
+                continue;
+            }
+            Optional<Deadline> due = published.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
+            if (cause.isEmpty() && due.filter(Deadline::isOver).isPresent()) {
+                cause = refusal(task, service.ports());
+                due = cause.isEmpty() ? Optional.empty() : due;
+            }
+            next.put(task.name(), due);
+        }
+        return cause;
+    }
+
+    /// A range of ports is not tried, because that would take long.
+    private Optional<String> refusal(NetworkOrders.Backend task, List<PortConfig> ports) {
+        return ports.size() <= PORTS_SHOWN_MAX && ports.stream().skip(1).allMatch(port -> reason(task, port.targetPort(), "target").isPresent())
+                ? reason(task, ports.getFirst().targetPort(), "target")
+                : Optional.empty();
+    }
+
     private static Stream<Route> asking(List<NetworkOrders.Balanced> all, String service, int port) {
         return all.stream()
                 .flatMap(balanced -> balanced.routes().stream())
@@ -82,7 +137,7 @@ final class TaskPorts {
         return task.name().substring(task.name().lastIndexOf('.') + 1);
     }
 
-    private Optional<String> reason(NetworkOrders.Backend task, int port) {
+    private Optional<String> reason(NetworkOrders.Backend task, int port, String role) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
             Set<Integer> ports = sockets.listeningPorts();
             if (ports.contains(port) || !refuses(task.ip(), port)) {
@@ -98,7 +153,7 @@ final class TaskPorts {
             return Optional.of(
                     shown.isEmpty()
                             ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
-                            : "task %s listens on %s, not on the label's port %d".formatted(name, shown, port));
+                            : "task %s listens on %s, not on the %s port %d".formatted(name, shown, role, port));
         } catch (IOException _) {
             // The task has just ended.
             return Optional.empty();

@@ -4,6 +4,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.http.metrics.Exposition;
 import io.panal.http.metrics.Metric;
+import io.panal.kernel.system.PressureMeter;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.HostFacts;
@@ -94,6 +95,8 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         out.value(Metric.PANAL_HEAP_LIMIT_BYTES, heap.maxMemory());
         out.value(Metric.PANAL_DATA_FREE_BYTES, facts.dataRoot().toFile().getUsableSpace());
         out.value(Metric.PANAL_DATA_SIZE_BYTES, facts.dataRoot().toFile().getTotalSpace());
+        Exposition.Family waits = out.family(Metric.PANAL_PRESSURE_WAITING_SECONDS_TOTAL);
+        new PressureMeter().ofHost().forEach((what, nanos) -> waits.sample(Map.of("resource", what.word()), nanos / 1e9));
         out.value(Metric.PANAL_NETWORK_PROBLEMS, host.networks().problems().size());
     }
 }

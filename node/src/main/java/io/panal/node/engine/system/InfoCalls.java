@@ -5,6 +5,8 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.Containerd;
+import io.panal.containers.watch.DiskWatch;
+import io.panal.containers.watch.ProcessorWatch;
 import io.panal.core.api.ApiJson;
 import io.panal.core.api.Standing;
 import io.panal.core.model.Drivers;
@@ -121,7 +123,7 @@ public final class InfoCalls {
     private void warn(ObjectNode node) {
         List<String> warnings = new ArrayList<>();
         long free = facts.dataRoot().toFile().getUsableSpace();
-        if (free < WatchedHost.FREE_BYTES_MIN) {
+        if (free < DiskWatch.FREE_BYTES_MIN) {
             warnings.add(
                     "the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there is room"
                             .formatted(facts.dataRoot(), free >> 20));

@@ -1,0 +1,183 @@
+package io.panal.containers.watch;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.specification.VolumeMounts;
+import io.panal.containers.watch.DiskProbe.Result;
+import io.panal.containers.watch.DiskProbe.Step;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
+import io.panal.kernel.system.DiskSpace;
+import io.panal.kernel.system.MountProbes;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Writes to the data root's disk, and tries the other file systems that containers mount. One thread may look.
+public final class DiskWatch {
+    /// A halted manager goes on with so much.
+    public static final long FREE_BYTES_MIN = 64 << 20;
+    /// A container needs some dozens.
+    private static final long FREE_INODES_MIN = 100;
+    /// With less than one part in so many, the next image may fill a disk.
+    private static final int PARTS = 20;
+    private static final Duration RESULT_TIMEOUT = Duration.ofMillis(500);
+
+    /// A database ends when its disk fails, so a path is still tried while its task is replaced.
+    private static final Duration RETENTION = Duration.ofSeconds(40);
+
+    private final Containers containers;
+    private final Path data;
+    private final Path run;
+    private final DiskProbe ofData;
+    private final Map<Path, Mount> mounts = new TreeMap<>();
+
+    private record Mount(DiskProbe probe, Step last, Deadline forgotten) {}
+
+    /// @param run the exec root, whose files are not tried
+    public DiskWatch(Containers containers, Path data, Path run) {
+        this.containers = containers;
+        this.data = data;
+        this.run = run;
+        ofData = new DiskProbe(data);
+    }
+
+    /// Whether the write of the last look still waits. Any thread may ask, because other checks then wait too.
+    public Optional<Condition> stall() {
+        return ofData.overdue().map(open -> (open.step() == Step.ENTER
+                        ? Condition.critical(Kind.DISK, frozen(data), Cure.THAW_DISK.text(data))
+                        : Condition.critical(Kind.DISK, "the disk of %s does not answer, so every write waits".formatted(data), Cure.CHECK_DISK.text()))
+                .withSubject(Condition.STALL).withSince(open.since()));
+    }
+
+    public List<Condition> dataRoot() {
+        ofData.start(Step.WRITE);
+        Optional<Result> result = ofData.result(Deadline.after(RESULT_TIMEOUT));
+        if (result.isEmpty()) {
+            return List.of();
+        }
+        List<Condition> found = result.get().space().bytes() == 0 ? List.of() : disk(data, result.get().space());
+        return result.get().error().isEmpty() || found.stream().anyMatch(Condition::hindersTasks)
+                ? found
+                : List.of(Condition.critical(Kind.DISK, "the disk of %s takes no writes: %s".formatted(data, result.get().error()), Cure.REPAIR_DISK.text()));
+    }
+
+    /// These are never critical: a deployer who fills a volume must not take the node out of a load balancer.
+    public List<Condition> mounts() throws IOException {
+        Deadline now = Deadline.after(Duration.ZERO);
+        Set<Object> devices = new HashSet<>();
+        ofData.result(now).ifPresent(result -> devices.add(result.device()));
+        Set<Path> foreign = followContainers();
+        mounts.forEach((path, mount) -> {
+            if (foreign.contains(path) || mount.probe().result(now).filter(result -> devices.contains(result.device())).isEmpty()) {
+                mount.probe().start(mount.last());
+            }
+        });
+        Deadline end = Deadline.after(RESULT_TIMEOUT);
+        Map<Path, Condition> found = new TreeMap<>();
+        MountProbes.silentFor(Duration.ofSeconds(10)).forEach(path -> found.put(path, overdue(path, Step.ASK)));
+        mounts.forEach((path, mount) -> {
+            Optional<Result> result = mount.probe().result(end);
+            if (result.isEmpty() || devices.add(result.get().device())) {
+                mount.probe().overdue().map(open -> overdue(path, open.step()))
+                        .or(() -> result.flatMap(known -> ofMount(path, known)))
+                        .ifPresent(condition -> found.put(path, condition));
+            }
+        });
+        return found.entrySet().stream().map(entry -> entry.getValue().withSubject(entry.getKey().toString())).toList();
+    }
+
+    /// @return the paths that may lie on another file system at any time
+    private Set<Path> followContainers() throws IOException {
+        Set<Path> foreign = new HashSet<>();
+        Map<Path, Step> used = new HashMap<>();
+        for (Container container : containers.list()) {
+            for (MountPlan mount : container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
+                Optional<Path> elsewhere = VolumeMounts.userPath(mount).filter(path -> !path.startsWith(run));
+                elsewhere.ifPresent(foreign::add);
+                if (mount instanceof MountPlan.Volume volume && !volume.readOnly()) {
+                    used.put(elsewhere.orElse(Path.of(volume.source())), Step.ENTER);
+                } else if (mount instanceof MountPlan.Bind bind && !bind.readOnly()) {
+                    elsewhere.ifPresent(path -> used.put(path, Step.ENTER));
+                }
+            }
+        }
+        foreign.forEach(path -> used.putIfAbsent(path, Step.ASK));
+        used.forEach((path, last) -> mounts.compute(path, (_, known) -> new Mount(known == null ? new DiskProbe(path) : known.probe(), last, Deadline.after(RETENTION))));
+        mounts.values().removeIf(mount -> mount.forgotten().isOver() && mount.probe().overdue().isEmpty());
+        return foreign;
+    }
+
+    private static Condition overdue(Path path, Step step) {
+        return step == Step.ENTER
+                ? Condition.warning(Kind.VOLUMES, frozen(path), Cure.THAW_DISK.text(path))
+                : Condition.warning(Kind.VOLUMES, "the file system of %s does not answer, so its containers wait".formatted(path), Cure.RESTORE_SHARE.text());
+    }
+
+    private static String frozen(Path path) {
+        return "the disk of %s is frozen, so every write waits".formatted(path);
+    }
+
+    private static Optional<Condition> ofMount(Path path, Result result) {
+        DiskSpace space = result.space();
+        String disk = "the disk of %s, to which a container may write, ".formatted(path);
+        if (!result.error().isEmpty()) {
+            return Optional.of(Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error(), Cure.RESTORE_SHARE.text()));
+        }
+        if (space.isReadOnly()) {
+            return Optional.of(result.wasWritable()
+                    ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Cure.REPAIR_DISK.text())
+                    : Condition.note(Kind.VOLUMES, disk + "is read-only", Cure.REPAIR_DISK.text()));
+        }
+        if (space.freeBytes() < space.bytes() / PARTS) {
+            return Optional.of(Condition.warning(Kind.VOLUMES, disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()), Cure.FREE_SPACE.text(path)));
+        }
+        // CephFS has no fixed number of inodes, and shows -1 as free.
+        return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / PARTS)
+                ? Optional.of(Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Cure.FREE_INODES.text(path)))
+                : Optional.empty();
+    }
+
+    /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
+    private static List<Condition> disk(Path data, DiskSpace space) {
+        String cure = Cure.FREE_SPACE.text(data);
+        List<Condition> found = new ArrayList<>();
+        if (space.isReadOnly()) {
+            found.add(Condition.critical(
+                    Kind.DISK, "the disk of %s is read-only".formatted(data), Cure.REPAIR_DISK.text()));
+        } else if (space.freeBytes() < FREE_BYTES_MIN) {
+            found.add(Condition.critical(
+                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
+        } else if (space.freeBytes() < space.bytes() / PARTS) {
+            found.add(Condition.warning(
+                    Kind.DISK,
+                    "the disk of %s is %d %% full".formatted(data, 100 - 100 * space.freeBytes() / space.bytes()),
+                    cure));
+        }
+        if (space.freeInodes() < space.inodes() / PARTS) {
+            String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
+                    .formatted(data, space.freeInodes(), space.inodes());
+            String few = Cure.FREE_INODES.text(data);
+            found.add((space.freeInodes() < FREE_INODES_MIN
+                            ? Condition.critical(Kind.DISK, cause, few)
+                            : Condition.warning(Kind.DISK, cause, few))
+                    .withSubject("inodes"));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,55 @@
+package io.panal.kernel.system;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/// Keeps virtual threads running while a disk stands still.
+///
+/// A virtual thread that waits for a file keeps its carrier, and the JDK has one carrier for each processor. So two
+/// writes to a frozen disk would stop all heartbeats and requests of a small host.
+public final class SpareCarriers {
+    private static final System.Logger LOG = System.getLogger(SpareCarriers.class.getName());
+
+    /// A node is down after three missed heartbeats, which is later.
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
+    private static final int CARRIERS_MAX = 512;
+
+    private SpareCarriers() {}
+
+    /// Adds carriers while a new virtual thread does not start, and takes them back afterwards. Call it on a
+    /// platform thread; it returns when that is interrupted.
+    public static void provide() {
+        try {
+            while (true) {
+                Thread.sleep(POLL_INTERVAL);
+                if (isStuck()) {
+                    // This loads two hundred classes, so a healthy process does without.
+                    relieve(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class));
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void relieve(VirtualThreadSchedulerMXBean scheduler) throws InterruptedException {
+        int usual = scheduler.getParallelism();
+        do {
+            if (scheduler.getParallelism() == usual || isStuck()) {
+                scheduler.setParallelism(Math.min(usual + CARRIERS_MAX, 8 * scheduler.getParallelism()));
+            } else {
+                Thread.sleep(START_TIMEOUT);
+            }
+        } while (scheduler.getMountedVirtualThreadCount() >= usual);
+        int most = scheduler.getParallelism();
+        scheduler.setParallelism(usual);
+        LOG.log(System.Logger.Level.INFO, () -> "virtual threads no longer need spare carriers carriers=" + most);
+    }
+
+    private static boolean isStuck() throws InterruptedException {
+        return !Thread.startVirtualThread(() -> {}).join(START_TIMEOUT);
+    }
+}

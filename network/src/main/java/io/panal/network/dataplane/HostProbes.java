@@ -1,0 +1,51 @@
+package io.panal.network.dataplane;
+
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.network.names.UpstreamWatch;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Checks what the connections of all tasks need of their host: name servers, and room in the kernel's table.
+public record HostProbes(UpstreamWatch names) {
+    /// Does not wait.
+    public Stream<Condition> look() {
+        return Stream.concat(names.look().stream(), connections(Path.of("/proc/sys/net/netfilter")).stream());
+    }
+
+    static Optional<Condition> connections(Path settings) {
+        long count = number(settings.resolve("nf_conntrack_count"));
+        long most = number(settings.resolve("nf_conntrack_max"));
+        if (most == 0 || count < most * 0.9) {
+            return Optional.empty();
+        }
+        String cause = "the kernel tracks %d of at most %d connections, and drops new ones beyond that".formatted(count, most);
+        return Optional.of(Condition.warning(Kind.NETWORKS, cause, Cure.TRACK_MORE.text(2 * most)).withSubject("connections"));
+    }
+
+    /// The kernel gives a setting only to the first read.
+    private static long number(Path file) {
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            byte[] text = new byte[32];
+            return Long.parseLong(new String(text, 0, in.read(text), StandardCharsets.US_ASCII).strip());
+        } catch (IOException moduleNotLoaded) {
+            return 0;
+        }
+    }
+}

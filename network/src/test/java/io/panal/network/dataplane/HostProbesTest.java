@@ -1,0 +1,24 @@
+package io.panal.network.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The limit of connections is the whole kernel's, so no test may lower it.
+class HostProbesTest {
+    @Test
+    void aNearlyFullTableOfConnectionsIsNamed(@TempDir Path settings) throws IOException {
+        assertThat(HostProbes.connections(settings)).isEmpty();
+        Files.writeString(settings.resolve("nf_conntrack_max"), "1000\n");
+        Files.writeString(settings.resolve("nf_conntrack_count"), "800\n");
+        assertThat(HostProbes.connections(settings)).isEmpty();
+
+        Files.writeString(settings.resolve("nf_conntrack_count"), "950\n");
+
+        assertThat(HostProbes.connections(settings).orElseThrow().cure()).contains("nf_conntrack_max=2000");
+    }
+}
