@@ -82,7 +82,7 @@ public final class DoctorCommand implements Subcommand.Action {
             isPartial = ask(session.engine(), isHere, checks);
         } catch (IOException silent) {
             if (isHere) {
-                checks.put("disk", HostChecks.disk(host, "/var/lib/panal"));
+                checks.putIfAbsent("disk", HostChecks.disk(host, "/var/lib/panal"));
             }
             checks.put(
                     "daemon",
@@ -199,7 +199,13 @@ public final class DoctorCommand implements Subcommand.Action {
                             "the daemon has switched forwarding on, and no firewall keeps this node from routing for strangers",
                             "panal doctor --fix; if it is meant to be a router, set ip-forward-no-drop in daemon.json"));
         }
+        // A manager whose disk takes no writes falls behind, and cannot list the nodes.
+        boolean hasBadDisk = list.problems().stream()
+                .filter(problem -> problem.text("Object.ID").equals(list.node()))
+                .filter(problem -> problem.text("Kind").equals("disk"))
+                .anyMatch(problem -> problem.text("Severity").equals("critical"));
         if (isHere
+                && !hasBadDisk
                 && list.isOfSwarm()
                 && checks.getOrDefault("leader", List.of()).isEmpty()) {
             // A node with a known problem must not be blamed on a firewall too.

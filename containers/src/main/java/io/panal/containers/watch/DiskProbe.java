@@ -1,8 +1,5 @@
 package io.panal.containers.watch;
 
-import io.panal.core.model.Condition.Kind;
-import io.panal.core.model.Condition;
-import io.panal.core.model.Cure;
 import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
@@ -12,23 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// Tries one path's file system. A call there may never return, so it has a platform thread, and only one at a time.
+/// Tries one path's file system. A call there may never return, so it has a platform thread, and only one at a
+/// time.
 final class DiskProbe {
-    private static final Executor THREADS = Executors.newCachedThreadPool(Thread.ofPlatform().name("disk-probe").daemon().factory());
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("disk-probe").daemon().factory());
 
     private static final String ABSENT = ".panal-probe-of-a-file-that-does-not-exist";
 
@@ -102,13 +93,16 @@ final class DiskProbe {
             Object device = Files.getAttribute(path, "unix:dev");
             begin(Step.ENTER);
             boolean _ = path.resolve(ABSENT).toFile().delete();
-            boolean wasWritable = !space.isReadOnly() || result.filter(Result::wasWritable).isPresent();
+            boolean wasWritable =
+                    !space.isReadOnly() || result.filter(Result::wasWritable).isPresent();
             return Optional.of(new Result(device, space, wasWritable, last == Step.WRITE ? write() : ""));
         } catch (IOException failed) {
-            // A missing path may be a volume that was removed; a stale share or a dead FUSE server fails otherwise.
+            // A missing path may be a volume that was removed; a stale share or a dead FUSE server fails
+            // otherwise.
             return last != Step.WRITE && (result.isEmpty() || Files.notExists(path))
                     ? Optional.empty()
-                    : Optional.of(new Result(path, new DiskSpace(0, 0, 0, 0, false), true, String.valueOf(failed.getMessage())));
+                    : Optional.of(new Result(
+                            path, new DiskSpace(0, 0, 0, 0, false), true, String.valueOf(failed.getMessage())));
         }
     }
 

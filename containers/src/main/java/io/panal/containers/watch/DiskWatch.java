@@ -6,15 +6,13 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.watch.DiskProbe.Result;
 import io.panal.containers.watch.DiskProbe.Step;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.kernel.system.DiskSpace;
 import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Writes to the data root's disk, and tries the other file systems that containers mount. One thread may look.
 public final class DiskWatch {
@@ -59,10 +55,15 @@ public final class DiskWatch {
 
     /// Whether the write of the last look still waits. Any thread may ask, because other checks then wait too.
     public Optional<Condition> stall() {
-        return ofData.overdue().map(open -> (open.step() == Step.ENTER
-                        ? Condition.critical(Kind.DISK, frozen(data), Cure.THAW_DISK.text(data))
-                        : Condition.critical(Kind.DISK, "the disk of %s does not answer, so every write waits".formatted(data), Cure.CHECK_DISK.text()))
-                .withSubject(Condition.STALL).withSince(open.since()));
+        return ofData.overdue()
+                .map(open -> (open.step() == Step.ENTER
+                                ? Condition.critical(Kind.DISK, frozen(data), Cure.THAW_DISK.text(data))
+                                : Condition.critical(
+                                        Kind.DISK,
+                                        "the disk of %s does not answer, so every write waits".formatted(data),
+                                        Cure.CHECK_DISK.text()))
+                        .withSubject(Condition.STALL)
+                        .withSince(open.since()));
     }
 
     public List<Condition> dataRoot() {
@@ -71,10 +72,16 @@ public final class DiskWatch {
         if (result.isEmpty()) {
             return List.of();
         }
-        List<Condition> found = result.get().space().bytes() == 0 ? List.of() : disk(data, result.get().space());
+        List<Condition> found = result.get().space().bytes() == 0
+                ? List.of()
+                : disk(data, result.get().space());
         return result.get().error().isEmpty() || found.stream().anyMatch(Condition::hindersTasks)
                 ? found
-                : List.of(Condition.critical(Kind.DISK, "the disk of %s takes no writes: %s".formatted(data, result.get().error()), Cure.REPAIR_DISK.text()));
+                : List.of(Condition.critical(
+                        Kind.DISK,
+                        "the disk of %s takes no writes: %s"
+                                .formatted(data, result.get().error()),
+                        Cure.REPAIR_DISK.text()));
     }
 
     /// These are never critical: a deployer who fills a volume must not take the node out of a load balancer.
@@ -84,7 +91,11 @@ public final class DiskWatch {
         ofData.result(now).ifPresent(result -> devices.add(result.device()));
         Set<Path> foreign = followContainers();
         mounts.forEach((path, mount) -> {
-            if (foreign.contains(path) || mount.probe().result(now).filter(result -> devices.contains(result.device())).isEmpty()) {
+            if (foreign.contains(path)
+                    || mount.probe()
+                            .result(now)
+                            .filter(result -> devices.contains(result.device()))
+                            .isEmpty()) {
                 mount.probe().start(mount.last());
             }
         });
@@ -94,12 +105,16 @@ public final class DiskWatch {
         mounts.forEach((path, mount) -> {
             Optional<Result> result = mount.probe().result(end);
             if (result.isEmpty() || devices.add(result.get().device())) {
-                mount.probe().overdue().map(open -> overdue(path, open.step()))
+                mount.probe()
+                        .overdue()
+                        .map(open -> overdue(path, open.step()))
                         .or(() -> result.flatMap(known -> ofMount(path, known)))
                         .ifPresent(condition -> found.put(path, condition));
             }
         });
-        return found.entrySet().stream().map(entry -> entry.getValue().withSubject(entry.getKey().toString())).toList();
+        return found.entrySet().stream()
+                .map(entry -> entry.getValue().withSubject(entry.getKey().toString()))
+                .toList();
     }
 
     /// @return the paths that may lie on another file system at any time
@@ -107,7 +122,8 @@ public final class DiskWatch {
         Set<Path> foreign = new HashSet<>();
         Map<Path, Step> used = new HashMap<>();
         for (Container container : containers.list()) {
-            for (MountPlan mount : container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
+            for (MountPlan mount :
+                    container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
                 Optional<Path> elsewhere = VolumeMounts.userPath(mount).filter(path -> !path.startsWith(run));
                 elsewhere.ifPresent(foreign::add);
                 if (mount instanceof MountPlan.Volume volume && !volume.readOnly()) {
@@ -118,15 +134,23 @@ public final class DiskWatch {
             }
         }
         foreign.forEach(path -> used.putIfAbsent(path, Step.ASK));
-        used.forEach((path, last) -> mounts.compute(path, (_, known) -> new Mount(known == null ? new DiskProbe(path) : known.probe(), last, Deadline.after(RETENTION))));
-        mounts.values().removeIf(mount -> mount.forgotten().isOver() && mount.probe().overdue().isEmpty());
+        used.forEach((path, last) -> mounts.compute(
+                path,
+                (_, known) -> new Mount(
+                        known == null ? new DiskProbe(path) : known.probe(), last, Deadline.after(RETENTION))));
+        mounts.values()
+                .removeIf(mount ->
+                        mount.forgotten().isOver() && mount.probe().overdue().isEmpty());
         return foreign;
     }
 
     private static Condition overdue(Path path, Step step) {
         return step == Step.ENTER
                 ? Condition.warning(Kind.VOLUMES, frozen(path), Cure.THAW_DISK.text(path))
-                : Condition.warning(Kind.VOLUMES, "the file system of %s does not answer, so its containers wait".formatted(path), Cure.RESTORE_SHARE.text());
+                : Condition.warning(
+                        Kind.VOLUMES,
+                        "the file system of %s does not answer, so its containers wait".formatted(path),
+                        Cure.RESTORE_SHARE.text());
     }
 
     private static String frozen(Path path) {
@@ -137,19 +161,25 @@ public final class DiskWatch {
         DiskSpace space = result.space();
         String disk = "the disk of %s, to which a container may write, ".formatted(path);
         if (!result.error().isEmpty()) {
-            return Optional.of(Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error(), Cure.RESTORE_SHARE.text()));
+            return Optional.of(
+                    Condition.warning(Kind.VOLUMES, disk + "fails: " + result.error(), Cure.RESTORE_SHARE.text()));
         }
         if (space.isReadOnly()) {
-            return Optional.of(result.wasWritable()
-                    ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Cure.REPAIR_DISK.text())
-                    : Condition.note(Kind.VOLUMES, disk + "is read-only", Cure.REPAIR_DISK.text()));
+            return Optional.of(
+                    result.wasWritable()
+                            ? Condition.warning(Kind.VOLUMES, disk + "has become read-only", Cure.REPAIR_DISK.text())
+                            : Condition.note(Kind.VOLUMES, disk + "is read-only", Cure.REPAIR_DISK.text()));
         }
         if (space.freeBytes() < space.bytes() / PARTS) {
-            return Optional.of(Condition.warning(Kind.VOLUMES, disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()), Cure.FREE_SPACE.text(path)));
+            return Optional.of(Condition.warning(
+                    Kind.VOLUMES,
+                    disk + "is %d %% full".formatted(100 - 100 * space.freeBytes() / space.bytes()),
+                    Cure.FREE_SPACE.text(path)));
         }
         // CephFS has no fixed number of inodes, and shows -1 as free.
         return space.freeInodes() >= 0 && space.freeInodes() < Math.min(FREE_INODES_MIN, space.inodes() / PARTS)
-                ? Optional.of(Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Cure.FREE_INODES.text(path)))
+                ? Optional.of(
+                        Condition.warning(Kind.VOLUMES, disk + "has run out of inodes", Cure.FREE_INODES.text(path)))
                 : Optional.empty();
     }
 

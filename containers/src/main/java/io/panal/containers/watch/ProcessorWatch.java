@@ -3,20 +3,16 @@ package io.panal.containers.watch;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
-import io.panal.core.health.ProcessorUse.Share;
 import io.panal.core.health.ProcessorUse;
-import io.panal.core.model.Condition.Kind;
+import io.panal.core.health.ProcessorUse.Share;
 import io.panal.core.model.Condition;
-import io.panal.core.model.Cure;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.CgroupLimits;
 import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PressureMeter;
-import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Measures who uses the processors and who waits for them; [ProcessorUse] judges. One thread may look.
 public final class ProcessorWatch {
@@ -63,7 +58,12 @@ public final class ProcessorWatch {
     }
 
     /// @param groups the counters, by control group
-    private record Sample(Stopwatch age, PressureMeter.Processors processors, Counters host, Counters all, Map<String, Counters> groups) {}
+    private record Sample(
+            Stopwatch age,
+            PressureMeter.Processors processors,
+            Counters host,
+            Counters all,
+            Map<String, Counters> groups) {}
 
     /// @param parent the containers' common control group
     public ProcessorWatch(Containers containers, String parent) {
@@ -84,7 +84,9 @@ public final class ProcessorWatch {
         Optional<ProcessorUse> use = last.isEmpty() ? Optional.empty() : between(last.get(), now);
         last = Optional.of(now);
         List<Condition> found = use.map(ProcessorUse::conditions).orElse(List.of());
-        conditions = found.stream().filter(condition -> suspected.contains(condition.key())).toList();
+        conditions = found.stream()
+                .filter(condition -> suspected.contains(condition.key()))
+                .toList();
         suspected = found.stream().map(Condition::key).collect(Collectors.toSet());
         causeOfDelays = use.flatMap(ProcessorUse::causeOfDelays).map(cause -> cause.withSince(Instant.now()));
         return conditions;
@@ -94,7 +96,8 @@ public final class ProcessorWatch {
     ///
     /// @return empty for an idle host
     private Optional<ProcessorUse> between(Sample before, Sample now) throws IOException {
-        double nanos = (double) before.age().elapsed().minus(now.age().elapsed()).toNanos();
+        double nanos =
+                (double) before.age().elapsed().minus(now.age().elapsed()).toNanos();
         boolean isCrowded = now.processors().runnable() > processors + 1;
         Share host = now.host().since(before.host(), nanos, isCrowded ? 1 : 0);
         Share all = now.all().since(before.all(), nanos, 1);
@@ -106,15 +109,22 @@ public final class ProcessorWatch {
             if (container.state() instanceof ContainerState.Running running) {
                 String group = containers.cgroup(container);
                 Counters counters = read(group);
-                if (counters.waitedNanos().isEmpty() && all.cores() >= IDLE_CORES && (isCrowded || host.limited() > 0)) {
-                    OptionalLong queued = pressure.queuedNanos(group).stream().map(sum -> sum / processors).findAny();
+                if (counters.waitedNanos().isEmpty()
+                        && all.cores() >= IDLE_CORES
+                        && (isCrowded || host.limited() > 0)) {
+                    OptionalLong queued = pressure.queuedNanos(group).stream()
+                            .map(sum -> sum / processors)
+                            .findAny();
                     counters = new Counters(counters.usedNanos(), queued, counters.limitedNanos());
                 }
                 now.groups().put(group, counters);
                 Share share = counters.since(before.groups().getOrDefault(group, counters), nanos, 0);
-                String service = container.isOfTask() ? container.plan().labels().getOrDefault("com.docker.swarm.service.name", "") : "";
+                String service = container.isOfTask()
+                        ? container.plan().labels().getOrDefault("com.docker.swarm.service.name", "")
+                        : "";
                 if (share.cores() > 0) {
-                    tenants.add(new ProcessorUse.Tenant(container.plan().name(), service, share.isHeldBack() && listens(running.pid()), share));
+                    tenants.add(new ProcessorUse.Tenant(
+                            container.plan().name(), service, share.isHeldBack() && listens(running.pid()), share));
                 }
             }
         }
@@ -124,7 +134,10 @@ public final class ProcessorWatch {
 
     private Counters read(String group) {
         try {
-            return new Counters(meter.cpuNanos(group), pressure.waitedNanos(group, PressureMeter.Resource.CPU), group.equals(parent) ? 0 : pressure.limitedNanos(group));
+            return new Counters(
+                    meter.cpuNanos(group),
+                    pressure.waitedNanos(group, PressureMeter.Resource.CPU),
+                    group.equals(parent) ? 0 : pressure.limitedNanos(group));
         } catch (IOException noSuchGroup) {
             return new Counters(0, OptionalLong.empty(), 0);
         }

@@ -133,7 +133,9 @@ record LocalTask(
     /// Says why a task is still starting. It is no error, at which clients would give up, and keeps its time.
     LocalTask toldFailedCheck(String output) {
         // A report's message is short, and programs print their errors last.
-        String brief = output.length() <= 230 ? output : output.substring(0, 100) + "..." + output.substring(output.length() - 127);
+        String brief = output.length() <= 230
+                ? output
+                : output.substring(0, 100) + "..." + output.substring(output.length() - 127);
         return status.filter(last -> last.state() == TaskState.STARTING && !output.isEmpty())
                 .map(last -> new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
                         .told(last.timestamp(), TaskState.STARTING, "its health check fails: " + brief, "", 0))

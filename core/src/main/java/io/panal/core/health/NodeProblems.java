@@ -1,7 +1,7 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -47,10 +47,15 @@ final class NodeProblems {
 
     /// A worker may speak only of the services that it runs.
     private static Optional<Problem> ofService(Condition condition, Node node, View view) {
-        return condition.service().flatMap(view::serviceNamed)
-                .filter(service -> view.tasksOn(node.id()).stream().anyMatch(task -> task.isLive() && task.serviceId().equals(service.id())))
-                .map(service -> Problem.of(Problem.Subject.of(service),
-                        condition.withCause("service %s: on %s, %s".formatted(service.spec().name(), node.hostname(), condition.cause()))));
+        return condition
+                .service()
+                .flatMap(view::serviceNamed)
+                .filter(service -> view.tasksOn(node.id()).stream()
+                        .anyMatch(task -> task.isLive() && task.serviceId().equals(service.id())))
+                .map(service -> Problem.of(
+                        Problem.Subject.of(service),
+                        condition.withCause("service %s: on %s, %s"
+                                .formatted(service.spec().name(), node.hostname(), condition.cause()))));
     }
 
     static boolean isOfRoute(Condition condition) {
@@ -111,7 +116,9 @@ final class NodeProblems {
 
     private static Optional<Condition> ofReady(Node node, Observation seen) {
         String name = node.hostname();
-        String cure = hasFullDisk(node) ? "free or repair its disk; it then goes on by itself" : "run `panal doctor` on " + name;
+        String cure = hasFullDisk(node)
+                ? "free or repair its disk; it then goes on by itself"
+                : "run `panal doctor` on " + name;
         if (lacksVote(node, seen)) {
             String reason = node.waitsFor().isEmpty()
                     ? "it does not answer the leader at "

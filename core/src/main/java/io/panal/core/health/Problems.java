@@ -114,7 +114,8 @@ public final class Problems {
     /// A daemon is slow if its host waits for a disk or for processors, and that is then as severe.
     private static void blameHost(Problem slow, Map<String, Problem> byId) {
         Stream.of(Kind.DISK, Kind.PROCESSES)
-                .map(kind -> Problem.of(slow.object(), Condition.note(kind, "", "").withSubject(Condition.STALL)))
+                .map(kind ->
+                        Problem.of(slow.object(), Condition.note(kind, "", "").withSubject(Condition.STALL)))
                 .flatMap(possible -> Stream.ofNullable(byId.get(possible.id())))
                 .findFirst()
                 .ifPresent(stall -> {

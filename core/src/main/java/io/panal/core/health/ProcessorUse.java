@@ -1,7 +1,7 @@
 package io.panal.core.health;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,19 +42,28 @@ public record ProcessorUse(double capacity, double idleCores, Share host, Share 
 
     public List<Condition> conditions() {
         List<Condition> found = new ArrayList<>();
-        double waiting = Math.min(containers.waiting(), tenants.stream().map(Tenant::share)
-                .filter(share -> share.limited() < MOSTLY).mapToDouble(Share::waiting).sum());
+        double waiting = Math.min(
+                containers.waiting(),
+                tenants.stream()
+                        .map(Tenant::share)
+                        .filter(share -> share.limited() < MOSTLY)
+                        .mapToDouble(Share::waiting)
+                        .sum());
         if (host.isHeldBack() || (isSaturated() && waiting >= NEARLY_ALWAYS)) {
             found.add(shortage());
         }
-        tenants.stream().filter(tenant -> tenant.share().isHeldBack() && !tenant.service().isEmpty())
+        tenants.stream()
+                .filter(tenant ->
+                        tenant.share().isHeldBack() && !tenant.service().isEmpty())
                 .forEach(tenant -> found.add(heldBack(tenant)));
         return found;
     }
 
     /// Why the daemon is slow, if it is: then it counts that any process waits, not only a container's.
     public Optional<Condition> causeOfDelays() {
-        return host.limited() >= MOSTLY || (isSaturated() && host.waiting() >= NEARLY_ALWAYS) ? Optional.of(shortage()) : Optional.empty();
+        return host.limited() >= MOSTLY || (isSaturated() && host.waiting() >= NEARLY_ALWAYS)
+                ? Optional.of(shortage())
+                : Optional.empty();
     }
 
     private boolean isSaturated() {
@@ -65,32 +74,49 @@ public record ProcessorUse(double capacity, double idleCores, Share host, Share 
         String supply = host.limited() >= MOSTLY
                 ? "this machine is held at its limit of %s cores".formatted(cores(capacity))
                 : host.cores() < capacity * 0.75
-                        ? "this machine gets %s of its %s cores, which it shares with others".formatted(cores(host.cores()), cores(capacity))
+                        ? "this machine gets %s of its %s cores, which it shares with others"
+                                .formatted(cores(host.cores()), cores(capacity))
                         : "its %s cores are busy".formatted(cores(capacity));
         Map<String, List<Tenant>> owners = new TreeMap<>();
-        tenants.forEach(tenant -> owners.computeIfAbsent(tenant.service().isEmpty() ? "container " + tenant.name() : "service " + tenant.service(), _ -> new ArrayList<>()).add(tenant));
+        tenants.forEach(tenant -> owners.computeIfAbsent(
+                        tenant.service().isEmpty() ? "container " + tenant.name() : "service " + tenant.service(),
+                        _ -> new ArrayList<>())
+                .add(tenant));
         var largest = owners.entrySet().stream().max(Comparator.comparingDouble(owner -> used(owner.getValue())));
         if (largest.isPresent() && containers.cores() >= host.cores() / 3) {
             List<Tenant> hogs = largest.get().getValue();
             Tenant hog = hogs.getFirst();
             // A power of two keeps the cure the same while the figures vary.
             String limit = cores(Math.max(0.01, powerOfTwo(used(hogs) / hogs.size() * 0.7)));
-            return shortage("%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), cores(used(hogs))),
-                    hog.service().isEmpty() ? Cure.LIMIT_CONTAINER_CPU.text(limit, hog.name()) : Cure.LIMIT_SERVICE_CPU.text(limit, hog.service()));
+            return shortage(
+                    "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), cores(used(hogs))),
+                    hog.service().isEmpty()
+                            ? Cure.LIMIT_CONTAINER_CPU.text(limit, hog.name())
+                            : Cure.LIMIT_SERVICE_CPU.text(limit, hog.service()));
         }
         return host.limited() >= MOSTLY || host.cores() < capacity * MOSTLY
                 ? shortage(supply, Cure.ADD_PROCESSORS.text())
-                : shortage("%s; programs outside containers use %s".formatted(supply, cores(host.cores() - containers.cores())), Cure.FIND_PROGRAMS.text());
+                : shortage(
+                        "%s; programs outside containers use %s"
+                                .formatted(supply, cores(host.cores() - containers.cores())),
+                        Cure.FIND_PROGRAMS.text());
     }
 
     private static Condition shortage(String cause, String cure) {
-        return Condition.warning(Kind.PROCESSES, "tasks wait for processor time: " + cause, cure).withSubject(Condition.STALL);
+        return Condition.warning(Kind.PROCESSES, "tasks wait for processor time: " + cause, cure)
+                .withSubject(Condition.STALL);
     }
 
     private Condition heldBack(Tenant tenant) {
-        String cause = "a task waits for processor time at its own limit of about %s cores".formatted(cores(tenant.share().cores()));
-        String cure = Cure.RAISE_SERVICE_CPU.text(cores(Math.min(capacity, Math.max(1, powerOfTwo(3 * tenant.share().cores())))), tenant.service());
-        return (tenant.isServer() ? Condition.warning(Kind.SERVICES, cause, cure) : Condition.note(Kind.SERVICES, cause, cure))
+        String cause = "a task waits for processor time at its own limit of about %s cores"
+                .formatted(cores(tenant.share().cores()));
+        String cure = Cure.RAISE_SERVICE_CPU.text(
+                cores(Math.min(
+                        capacity, Math.max(1, powerOfTwo(3 * tenant.share().cores())))),
+                tenant.service());
+        return (tenant.isServer()
+                        ? Condition.warning(Kind.SERVICES, cause, cure)
+                        : Condition.note(Kind.SERVICES, cause, cure))
                 .aboutService(tenant.service(), "processor");
     }
 

@@ -355,8 +355,11 @@ final class ServiceProblems {
             return "is not placed: " + unplaced(task.status(), volumes);
         }
         String message = task.status().message();
-        if (task.status().hasProcess() && !message.isEmpty() && !message.equals(task.status().state().word())) {
-            return "is not ready on %s: %s".formatted(nodeOf(task).map(Node::hostname).orElse(""), message);
+        if (task.status().hasProcess()
+                && !message.isEmpty()
+                && !message.equals(task.status().state().word())) {
+            return "is not ready on %s: %s"
+                    .formatted(nodeOf(task).map(Node::hostname).orElse(""), message);
         }
         String what = task.status().state() == TaskState.STARTING
                 ? "its hooks, its health check or its port"

@@ -32,7 +32,8 @@ public enum Cure {
     RAISE_SERVICE_CPU("add tasks, or raise the limit: `docker service update --limit-cpu %s %s`"),
     FIND_PROGRAMS("`top` on that node shows its programs; stop them, or add processors"),
     ADD_PROCESSORS("give that machine more processor time, or move tasks to other nodes"),
-    REPAIR_NAMES("repair that server or the way to it, or name another in `/etc/resolv.conf` of that node; tasks need no restart"),
+    REPAIR_NAMES(
+            "repair that server or the way to it, or name another in `/etc/resolv.conf` of that node; tasks need no restart"),
     TRACK_MORE("unless it is a flood, run on that node: `sysctl -w net.netfilter.nf_conntrack_max=%d`"),
     CHECK_NETWORK("some pass, so check the network between the hosts, and their load"),
     OPEN_DATA_PATH(
@@ -83,7 +84,9 @@ public enum Cure {
     public static String vetted(String text, Predicate<String> isHosted) {
         for (Cure cure : values()) {
             Matcher values = cure.pattern.matcher(text);
-            boolean changesService = List.of(LIMIT_SERVICE_MEMORY, LIMIT_SERVICE_PROCESSES, LIMIT_SERVICE_CPU, RAISE_SERVICE_CPU).contains(cure);
+            boolean changesService = List.of(
+                            LIMIT_SERVICE_MEMORY, LIMIT_SERVICE_PROCESSES, LIMIT_SERVICE_CPU, RAISE_SERVICE_CPU)
+                    .contains(cure);
             if (values.matches() && (!changesService || isHosted.test(values.group(2)))) {
                 return text;
             }

@@ -3,11 +3,11 @@ package io.panal.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.member.Candidacy;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Id;
-import io.panal.core.model.Membership.Phase;
 import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.Phase;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Stored;
@@ -157,7 +157,11 @@ class ProblemsTest {
 
     @Test
     void aSlowLeaderFollowsFromItsHostsProcessors() {
-        objects.add(node("a", Phase.VOTER, true, Condition.critical(Kind.LEADER, "slow", ""),
+        objects.add(node(
+                "a",
+                Phase.VOTER,
+                true,
+                Condition.critical(Kind.LEADER, "slow", ""),
                 Condition.warning(Kind.PROCESSES, "starved", "limit").withSubject(Condition.STALL)));
 
         assertThat(told(after(0, Kind.PROCESSES))).isEqualTo("CRITICAL node a: starved > limit");

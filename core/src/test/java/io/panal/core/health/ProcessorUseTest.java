@@ -23,11 +23,19 @@ class ProcessorUseTest {
             the task's limit      | 0   | 0.2 1 0   | 0.1 1 1   | NOTE .*its own limit of about 0.1 cores.*cpu 1 web`
             """)
     void onlyWaitingIsAProblem(String state, double idle, String host, String task, String expected) {
-        var use = new ProcessorUse(2, idle, share(host), share(task), List.of(new ProcessorUse.Tenant("web.1", "web", false, share(task))));
+        var use = new ProcessorUse(
+                2,
+                idle,
+                share(host),
+                share(task),
+                List.of(new ProcessorUse.Tenant("web.1", "web", false, share(task))));
 
         assertThat(use.conditions().stream()
-                .map(found -> "%s %s > %s".formatted(found.severity(), found.cause(), Cure.vetted(found.cure(), "web"::equals)))
-                .collect(Collectors.joining("\n"))).as(state).matches(expected);
+                        .map(found -> "%s %s > %s"
+                                .formatted(found.severity(), found.cause(), Cure.vetted(found.cure(), "web"::equals)))
+                        .collect(Collectors.joining("\n")))
+                .as(state)
+                .matches(expected);
     }
 
     private static Share share(String numbers) {

@@ -27,7 +27,10 @@ public enum Metric {
     PANAL_NETWORK_PROBLEMS(Type.GAUGE, "", "Number of network problems on this node; panal network doctor lists them"),
     PANAL_NODE_CERTIFICATE_END_SECONDS(
             Type.GAUGE, "", "Expiry of this node's certificate in Unix seconds; the node renews it long before"),
-    PANAL_PRESSURE_WAITING_SECONDS_TOTAL(Type.COUNTER, "resource", "Time in which some process of the host waited for cpu, memory or io; missing if the kernel does not count it"),
+    PANAL_PRESSURE_WAITING_SECONDS_TOTAL(
+            Type.COUNTER,
+            "resource",
+            "Time in which some process of the host waited for cpu, memory or io; missing if the kernel does not count it"),
     PANAL_PROBLEM_SINCE_SECONDS(
             Type.GAUGE,
             "problem kind severity object follows scope",

@@ -54,7 +54,9 @@ public final class CgroupMeter {
 
     /// Only the processor time of [#of].
     public long cpuNanos(String group) throws IOException {
-        return isUnified ? 1000 * number(mount + group + "/cpu.stat", "usage_usec ") : number(mount + "/cpuacct" + group + "/cpuacct.usage", "");
+        return isUnified
+                ? 1000 * number(mount + group + "/cpu.stat", "usage_usec ")
+                : number(mount + "/cpuacct" + group + "/cpuacct.usage", "");
     }
 
     /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root

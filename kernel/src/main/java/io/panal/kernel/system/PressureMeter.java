@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -66,7 +65,8 @@ public final class PressureMeter {
     /// @return empty if the kernel does not count it
     public OptionalLong waitedNanos(String group, Resource resource) {
         try {
-            String file = group.isEmpty() && !hasRootFigures ? proc + "/pressure/" + resource.word() : file(group, resource);
+            String file =
+                    group.isEmpty() && !hasRootFigures ? proc + "/pressure/" + resource.word() : file(group, resource);
             return OptionalLong.of(1000 * files.lastOfFirstLine(file));
         } catch (IOException uncounted) {
             return OptionalLong.empty();
@@ -76,8 +76,11 @@ public final class PressureMeter {
     /// Stands in for [#waitedNanos] where the kernel has no such figures for groups: the time that the present
     /// threads of one group have spent in the processors' queues, added up. It reads a file for each thread.
     public OptionalLong queuedNanos(String group) {
-        try (Stream<String> threads = Files.lines(Path.of(isUnified ? mount + group + "/cgroup.threads" : mount + "/cpu" + group + "/tasks"))) {
-            return OptionalLong.of(threads.limit(THREADS_MAX).mapToLong(this::queuedNanosOfThread).sum());
+        try (Stream<String> threads = Files.lines(
+                Path.of(isUnified ? mount + group + "/cgroup.threads" : mount + "/cpu" + group + "/tasks"))) {
+            return OptionalLong.of(threads.limit(THREADS_MAX)
+                    .mapToLong(this::queuedNanosOfThread)
+                    .sum());
         } catch (IOException | UncheckedIOException justEnded) {
             return OptionalLong.empty();
         }
@@ -97,7 +100,11 @@ public final class PressureMeter {
         String directory = mount + (isUnified ? "" : "/cpu") + group;
         try {
             long periods = files.number(directory + "/cpu.stat", "nr_throttled ");
-            return periods == 0 ? 0 : 1000 * periods * files.lastOfFirstLine(directory + (isUnified ? "/cpu.max" : "/cpu.cfs_period_us"));
+            return periods == 0
+                    ? 0
+                    : 1000
+                            * periods
+                            * files.lastOfFirstLine(directory + (isUnified ? "/cpu.max" : "/cpu.cfs_period_us"));
         } catch (IOException uncounted) {
             return 0;
         }
@@ -109,7 +116,9 @@ public final class PressureMeter {
         long ticks = files.numberAfter("cpu ", 3) + files.numberAfter("cpu ", 4);
         String load = Files.readString(Path.of(proc, "loadavg"));
         int slash = load.indexOf('/');
-        return new Processors(ticks * CgroupMeter.NANOS_PER_TICK, Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
+        return new Processors(
+                ticks * CgroupMeter.NANOS_PER_TICK,
+                Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
     }
 
     private String file(String group, Resource resource) {

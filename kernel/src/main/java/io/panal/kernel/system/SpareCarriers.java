@@ -6,8 +6,8 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 
 /// Keeps virtual threads running while a disk stands still.
 ///
-/// A virtual thread that waits for a file keeps its carrier, and the JDK has one carrier for each processor. So two
-/// writes to a frozen disk would stop all heartbeats and requests of a small host.
+/// A virtual thread that waits for a file keeps its carrier, and the JDK has one carrier for each processor. So
+/// two writes to a frozen disk would stop all heartbeats and requests of a small host.
 public final class SpareCarriers {
     private static final System.Logger LOG = System.getLogger(SpareCarriers.class.getName());
 

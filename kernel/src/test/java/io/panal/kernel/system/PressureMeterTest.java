@@ -15,7 +15,9 @@ class PressureMeterTest {
     @Test
     void readsWaitingAndLimits(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("cgroup.controllers"), "cpu\n");
-        Files.writeString(root.resolve("cpu.pressure"), "some avg10=1.50 avg60=0.20 avg300=0.00 total=70\nfull avg10=0.00 total=9\n");
+        Files.writeString(
+                root.resolve("cpu.pressure"),
+                "some avg10=1.50 avg60=0.20 avg300=0.00 total=70\nfull avg10=0.00 total=9\n");
         Files.writeString(root.resolve("cpu.stat"), "usage_usec 5\nnr_periods 9\nnr_throttled 3\n");
         Files.writeString(root.resolve("cpu.max"), "5000 100000\n");
         var meter = new PressureMeter(root.toString(), root.toString());

@@ -1,25 +1,15 @@
 package io.panal.network.dataplane;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
-import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.network.names.UpstreamWatch;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Checks what the connections of all tasks need of their host: name servers, and room in the kernel's table.
@@ -35,8 +25,10 @@ public record HostProbes(UpstreamWatch names) {
         if (most == 0 || count < most * 0.9) {
             return Optional.empty();
         }
-        String cause = "the kernel tracks %d of at most %d connections, and drops new ones beyond that".formatted(count, most);
-        return Optional.of(Condition.warning(Kind.NETWORKS, cause, Cure.TRACK_MORE.text(2 * most)).withSubject("connections"));
+        String cause =
+                "the kernel tracks %d of at most %d connections, and drops new ones beyond that".formatted(count, most);
+        return Optional.of(Condition.warning(Kind.NETWORKS, cause, Cure.TRACK_MORE.text(2 * most))
+                .withSubject("connections"));
     }
 
     /// The kernel gives a setting only to the first read.

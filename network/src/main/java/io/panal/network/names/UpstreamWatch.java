@@ -1,33 +1,26 @@
 package io.panal.network.names;
 
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Finds out whether the host's name servers still answer. Thread-safe.
 ///
 /// A host may have none on purpose, so it asks nothing before a task has asked for an outside name.
 public final class UpstreamWatch {
-    /// A task that waits for a service asks for `db`, `db.shop_default` or `db.1.ID`, and servers ask for the names
-    /// of their clients' addresses.
-    private static final Pattern OUTSIDE = Pattern.compile(".+\\.(?!(arpa|local|localdomain|localhost|invalid)$)[a-z]+");
+    /// A task that waits for a service asks for `db`, `db.shop_default` or `db.1.ID`, and servers ask for the
+    /// names of their clients' addresses.
+    private static final Pattern OUTSIDE =
+            Pattern.compile(".+\\.(?!(arpa|local|localdomain|localhost|invalid)$)[a-z]+");
 
     /// Asks for the servers of the root (RFC 1035, 4.1), which no owner of a domain can make fail.
     private static final byte[] ROOT = {0x50, 0x41, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
@@ -58,7 +51,8 @@ public final class UpstreamWatch {
         }
         if (isUseful(response)) {
             succeeded(query);
-        } else if (upstream.values("search").stream().noneMatch(domain -> query.name().endsWith("." + domain.toLowerCase(Locale.ROOT)))) {
+        } else if (upstream.values("search").stream()
+                .noneMatch(domain -> query.name().endsWith("." + domain.toLowerCase(Locale.ROOT)))) {
             failed();
         }
     }
@@ -87,7 +81,11 @@ public final class UpstreamWatch {
         }
         return failure.isEmpty() || (answered.isEmpty() && !isNeeded)
                 ? Optional.empty()
-                : Optional.of(Condition.warning(Kind.NETWORKS, "tasks cannot resolve outside names: " + failure, Cure.REPAIR_NAMES.text()).withSubject("names"));
+                : Optional.of(Condition.warning(
+                                Kind.NETWORKS,
+                                "tasks cannot resolve outside names: " + failure,
+                                Cure.REPAIR_NAMES.text())
+                        .withSubject("names"));
     }
 
     private synchronized void probed(String result) {
@@ -102,12 +100,15 @@ public final class UpstreamWatch {
         if (servers.isEmpty()) {
             return "the host has no DNS server";
         }
-        Optional<ByteBuffer> response = upstream.ask(DnsMessage.query(ByteBuffer.wrap(ROOT)).orElseThrow(), servers, true);
+        Optional<ByteBuffer> response =
+                upstream.ask(DnsMessage.query(ByteBuffer.wrap(ROOT)).orElseThrow(), servers, true);
         if (isUseful(response) || isUseful(known.flatMap(query -> upstream.ask(query, servers, true)))) {
             return "";
         }
-        return "%s from the DNS server %s".formatted(response.isEmpty() ? "no answer comes" : "only failures come",
-                servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or ")));
+        return "%s from the DNS server %s"
+                .formatted(
+                        response.isEmpty() ? "no answer comes" : "only failures come",
+                        servers.stream().map(UpstreamServers.Server::address).collect(Collectors.joining(" or ")));
     }
 
     private static boolean isUseful(Optional<ByteBuffer> response) {

@@ -4,9 +4,9 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.health.ConditionHistory;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.SpareCarriers;

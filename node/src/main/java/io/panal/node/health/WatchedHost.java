@@ -1,29 +1,23 @@
 package io.panal.node.health;
 
 import io.panal.containers.lifecycle.Containers;
-import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.reserve.HostReserve;
-import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.watch.DiskWatch;
 import io.panal.containers.watch.ProcessorWatch;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.health.Problems;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.core.text.Durations;
 import io.panal.kernel.system.CgroupShares;
-import io.panal.kernel.system.DiskSpace;
-import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.PeerProbes;
 import io.panal.node.configuration.DaemonOptions;
 import io.panal.node.swarm.SwarmNode;
 import io.panal.proxy.haproxy.HttpsProxy;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,14 +34,18 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     /// A backup pauses a task too, for seconds.
     private static final Duration PAUSE = Duration.ofMinutes(1);
 
-    Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, ProcessorWatch processors) {
+    Map<Kind, HostChecks.Check> checks(
+            SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, ProcessorWatch processors) {
         var reserve = new HostReserve(
                 new CgroupShares(), options.directories().controlGroup(), options.reservedMemoryBytes(), this::tenants);
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
         // First, because the other checks may wait for a disk that stands still.
         checks.put(Kind.DISK, disks::dataRoot);
         checks.put(Kind.MEMORY, reserve::memory);
-        checks.put(Kind.PROCESSES, () -> Stream.concat(reserve.processes().stream(), processors.look().stream()).toList());
+        checks.put(
+                Kind.PROCESSES,
+                () -> Stream.concat(reserve.processes().stream(), processors.look().stream())
+                        .toList());
         HostChecks.Check runtime = containers.runtimeWatch()::look;
         Map<String, Deadline> pauses = new HashMap<>();
         checks.put(
@@ -61,7 +59,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 () -> node.portProblem()
                         .map(reason -> List.of(Condition.warning(Kind.PORTS, reason, Cure.RESTART_DAEMON.text())))
                         .orElse(List.of()));
-        checks.put(Kind.NETWORKS, () -> Stream.concat(networks().stream(), dataplane.probes().look()).toList());
+        checks.put(
+                Kind.NETWORKS,
+                () -> Stream.concat(networks().stream(), dataplane.probes().look())
+                        .toList());
         checks.put(Kind.SERVICES, proxy::closedPublishedPorts);
         checks.put(Kind.ROUTES, this::routes);
         var probes = new PeerProbes();

@@ -93,7 +93,11 @@ final class UsageHistory {
             memory.add(isMeasured ? amount.memory() : GAP);
         }
         Map<String, List<Long>> waits = new HashMap<>();
-        pressure.forEach((resource, ring) -> waits.put(resource, LongStream.range(0, STEPS).mapToObj(age -> ring[place(first - age)]).toList()));
+        pressure.forEach((resource, ring) -> waits.put(
+                resource,
+                LongStream.range(0, STEPS)
+                        .mapToObj(age -> ring[place(first - age)])
+                        .toList()));
         return new UsageReport(cpu, memory, present, question.equals(Question.HOST) ? waits : Map.of());
     }
 

@@ -2,11 +2,11 @@ package io.panal.node.usage;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
-import io.panal.kernel.system.CgroupMeter.Reading;
 import io.panal.kernel.system.CgroupMeter;
+import io.panal.kernel.system.CgroupMeter.Reading;
 import io.panal.kernel.system.LastingThreads;
-import io.panal.kernel.system.PressureMeter.Resource;
 import io.panal.kernel.system.PressureMeter;
+import io.panal.kernel.system.PressureMeter.Resource;
 import io.panal.node.usage.UsageHistory.Owner;
 import io.panal.node.usage.UsageReport.Amount;
 import java.io.IOException;
@@ -31,7 +31,12 @@ public final class UsageRecorder implements AutoCloseable {
     /// The kernel's counters at one time.
     ///
     /// @param tasks the readings, by the id of their container
-    private record Counters(long atNanos, Reading host, Map<String, Reading> tasks, Map<String, Owner> owners, Map<Resource, Long> waited) {}
+    private record Counters(
+            long atNanos,
+            Reading host,
+            Map<String, Reading> tasks,
+            Map<String, Owner> owners,
+            Map<Resource, Long> waited) {}
 
     public UsageRecorder(Containers containers) {
         this.containers = containers;
@@ -106,7 +111,9 @@ public final class UsageRecorder implements AutoCloseable {
             }
         });
         long step = now.atNanos() / STEP_NANOS;
-        now.waited().forEach((what, total) -> history.addPressure(step, what.word(), 100 * (total - before.waited().getOrDefault(what, total)) / nanos));
+        now.waited()
+                .forEach((what, total) -> history.addPressure(
+                        step, what.word(), 100 * (total - before.waited().getOrDefault(what, total)) / nanos));
         history.add(step, used(before.host(), now.host(), nanos), services);
     }
 

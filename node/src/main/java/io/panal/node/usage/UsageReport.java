@@ -11,7 +11,8 @@ import java.util.Map;
 /// @param cpu the newest first; [#GAP] where the node did not measure
 /// @param services what each service that was asked for uses now, by id
 /// @param pressure by resource, the percentage of each step in which some process has waited; only of a host
-public record UsageReport(List<Long> cpu, List<Long> memory, Map<String, Amount> services, Map<String, List<Long>> pressure) {
+public record UsageReport(
+        List<Long> cpu, List<Long> memory, Map<String, Amount> services, Map<String, List<Long>> pressure) {
     public static final Duration STEP = Duration.ofSeconds(15);
     public static final int STEPS = 240;
     public static final long GAP = -1;

@@ -467,8 +467,10 @@ public final class TaskWork implements AutoCloseable {
     }
 
     private boolean isStarting(String container) {
-        return containers.find(container)
-                .filter(found -> found.state().isRunning() && condition(found) == AgentEvent.FoundTask.Condition.WARMING)
+        return containers
+                .find(container)
+                .filter(found ->
+                        found.state().isRunning() && condition(found) == AgentEvent.FoundTask.Condition.WARMING)
                 .isPresent();
     }
 

@@ -118,10 +118,14 @@ class ProblemsIT {
                         () -> place.inside("three", "cat /dev/zero >/var/lib/panal/ballast"),
                         this::cureDisk),
                 new Row("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
-                    assertThat(place.inside("three", "panal doctor").said()).contains("is frozen");
+                    Ran local = Place.here(place.surroundings("three"), List.of("doctor"));
+                    assertThat(local.said()).contains("is frozen").doesNotContain("does not have a leader");
                     run("three", command);
                 }),
-                new Row("processes: node small: tasks wait for processor time", this::starveTasks, this::cureProcessors),
+                new Row(
+                        "processes: node small: tasks wait for processor time",
+                        this::starveTasks,
+                        this::cureProcessors),
                 new Row(
                         "networks: node small: tasks cannot resolve outside names: no answer comes from the DNS server 127.0.0.9",
                         this::silenceNames,
@@ -275,7 +279,9 @@ class ProblemsIT {
     }
 
     private void silenceNames() {
-        run("small", NAMES.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
+        run(
+                "small",
+                NAMES.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
         onSmall("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
         Eventually.asserted(() -> assertThat(ask("one", "service logs asks")).contains("NXDOMAIN"));
         run("small", "kill -STOP $(cat /run/names.pid)");
@@ -291,12 +297,14 @@ class ProblemsIT {
         create("tight", small + "--limit-cpu=0.02", "httpd; while :; do :; done");
         create("warms", small + "--health-cmd=/ready --health-start-period=1h --health-interval=2s", SLEEP);
 
-        Eventually.asserted(() -> assertThat(doctor("two")).contains(
-                "WRONG  volumes: node small: the disk of /mnt/disk, to which a container may write, is 100 % full",
-                "WRONG  services: service deaf: on small, task deaf.1 listens on 81, not on the target port 80",
-                "WRONG  services: service tight: on small, a task waits for processor time at its own limit",
-                "`docker service update --limit-cpu 1 tight`")
-                .containsPattern("service warms: a task is not ready on small: its health check fails: .*/ready: not found"));
+        Eventually.asserted(() -> assertThat(doctor("two"))
+                .contains(
+                        "WRONG  volumes: node small: the disk of /mnt/disk, to which a container may write, is 100 % full",
+                        "WRONG  services: service deaf: on small, task deaf.1 listens on 81, not on the target port 80",
+                        "WRONG  services: service tight: on small, a task waits for processor time at its own limit",
+                        "`docker service update --limit-cpu 1 tight`")
+                .containsPattern(
+                        "service warms: a task is not ready on small: its health check fails: .*/ready: not found"));
         assertThat(ask("one", "service why warms")).contains("warms.1: starting, its health check fails");
 
         run("small", "rm /mnt/disk/ballast; mount -o remount,ro /mnt/disk");

@@ -1,7 +1,6 @@
 package io.panal.proxy.haproxy;
 
 import io.panal.core.agent.NetworkOrders;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.core.model.PortConfig;
@@ -10,16 +9,12 @@ import io.panal.core.model.RouteRule;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,9 +84,13 @@ final class TaskPorts {
         Map<String, Condition> found = new TreeMap<>();
         Map<String, Optional<Deadline>> next = new HashMap<>();
         for (NetworkOrders.Overlay overlay : orders.overlays()) {
-            for (NetworkOrders.Balanced service : overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
-                closedPublished(service, next).ifPresent(cause -> found.put(service.name(),
-                        Condition.warning(Condition.Kind.SERVICES, cause, Cure.CORRECT_TARGET.text()).aboutService(service.name(), "port")));
+            for (NetworkOrders.Balanced service :
+                    overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
+                closedPublished(service, next)
+                        .ifPresent(cause -> found.put(
+                                service.name(),
+                                Condition.warning(Condition.Kind.SERVICES, cause, Cure.CORRECT_TARGET.text())
+                                        .aboutService(service.name(), "port")));
             }
         }
         published = next;
@@ -100,7 +99,8 @@ final class TaskPorts {
 
     private Optional<String> closedPublished(NetworkOrders.Balanced service, Map<String, Optional<Deadline>> next) {
         Optional<String> cause = Optional.empty();
-        if (service.ports().isEmpty() || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
+        if (service.ports().isEmpty()
+                || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
             return cause;
         }
         for (NetworkOrders.Backend task : service.backends()) {
@@ -119,7 +119,11 @@ final class TaskPorts {
 
     /// A range of ports is not tried, because that would take long.
     private Optional<String> refusal(NetworkOrders.Backend task, List<PortConfig> ports) {
-        return ports.size() <= PORTS_SHOWN_MAX && ports.stream().skip(1).allMatch(port -> reason(task, port.targetPort(), "target").isPresent())
+        return ports.size() <= PORTS_SHOWN_MAX
+                        && ports.stream()
+                                .skip(1)
+                                .allMatch(port -> reason(task, port.targetPort(), "target")
+                                        .isPresent())
                 ? reason(task, ports.getFirst().targetPort(), "target")
                 : Optional.empty();
     }

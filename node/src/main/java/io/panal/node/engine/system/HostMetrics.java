@@ -96,7 +96,9 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         out.value(Metric.PANAL_DATA_FREE_BYTES, facts.dataRoot().toFile().getUsableSpace());
         out.value(Metric.PANAL_DATA_SIZE_BYTES, facts.dataRoot().toFile().getTotalSpace());
         Exposition.Family waits = out.family(Metric.PANAL_PRESSURE_WAITING_SECONDS_TOTAL);
-        new PressureMeter().ofHost().forEach((what, nanos) -> waits.sample(Map.of("resource", what.word()), nanos / 1e9));
+        new PressureMeter()
+                .ofHost()
+                .forEach((what, nanos) -> waits.sample(Map.of("resource", what.word()), nanos / 1e9));
         out.value(Metric.PANAL_NETWORK_PROBLEMS, host.networks().problems().size());
     }
 }
