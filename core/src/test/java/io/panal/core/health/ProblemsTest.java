@@ -154,4 +154,17 @@ class ProblemsTest {
         assertThat(LostLeader.of(Map.of("b", one, "c", other)).cure().contains("--force-new-cluster"))
                 .isEqualTo(isAdvised);
     }
+
+    @Test
+    void aSlowLeaderFollowsFromItsHostsProcessors() {
+        objects.add(node(
+                "a",
+                Phase.VOTER,
+                true,
+                Condition.critical(Kind.LEADER, "slow", ""),
+                Condition.warning(Kind.PROCESSES, "starved", "limit").withSubject(Condition.STALL)));
+
+        assertThat(told(after(0, Kind.PROCESSES))).isEqualTo("CRITICAL node a: starved > limit");
+        assertThat(after(0, Kind.LEADER)).extracting(Problem::follows).containsExactly("a");
+    }
 }

@@ -5,6 +5,7 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.Containerd;
+import io.panal.containers.watch.DiskWatch;
 import io.panal.core.api.ApiJson;
 import io.panal.core.api.Standing;
 import io.panal.core.model.Drivers;
@@ -15,7 +16,6 @@ import io.panal.http.Router;
 import io.panal.images.outside.Proxies;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
-import io.panal.node.health.WatchedHost;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
@@ -121,7 +121,7 @@ public final class InfoCalls {
     private void warn(ObjectNode node) {
         List<String> warnings = new ArrayList<>();
         long free = facts.dataRoot().toFile().getUsableSpace();
-        if (free < WatchedHost.FREE_BYTES_MIN) {
+        if (free < DiskWatch.FREE_BYTES_MIN) {
             warnings.add(
                     "the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there is room"
                             .formatted(facts.dataRoot(), free >> 20));
