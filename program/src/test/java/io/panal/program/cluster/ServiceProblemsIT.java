@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,14 +16,30 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceProblemsIT {
     private static final List<Row> ROWS = List.of(
-            new Row("unready", "--health-cmd='test -e /state/unready' --health-interval=1s --health-start-period=1h",
-                    "exec sleep 9999", "health check.*no task is ready .critical", "0 of 1 tasks"),
-            new Row("hung", "--mode=replicated-job --label='io.panal.schedule={\"cron\":\"* * * * *\"}'",
-                    "test -e /state/hung || exec sleep 9999", "its last run has not ended", "hung"),
-            new Row("ends", "", "echo last words; sleep 70; test ! -e /state/ends || exec sleep 9999",
-                    "again and again: status 0 after", "last words"),
-            new Row("crashes", "", "echo last words; sleep 70; test -e /state/crashes && exec sleep 9999",
-                    "again and again: task: non-zero exit", "last words"));
+            new Row(
+                    "unready",
+                    "--health-cmd='test -e /state/unready' --health-interval=1s --health-start-period=1h",
+                    "exec sleep 9999",
+                    "health check.*no task is ready .critical",
+                    "0 of 1 tasks"),
+            new Row(
+                    "hung",
+                    "--mode=replicated-job --label='io.panal.schedule={\"cron\":\"* * * * *\"}'",
+                    "test -e /state/hung || exec sleep 9999",
+                    "its last run has not ended",
+                    "hung"),
+            new Row(
+                    "ends",
+                    "",
+                    "echo last words; sleep 70; test ! -e /state/ends || exec sleep 9999",
+                    "again and again: status 0 after",
+                    "last words"),
+            new Row(
+                    "crashes",
+                    "",
+                    "echo last words; sleep 70; test -e /state/crashes && exec sleep 9999",
+                    "again and again: task: non-zero exit",
+                    "last words"));
 
     private final Place place = Place.make();
     private ImageRegistry registry;
@@ -61,10 +76,14 @@ class ServiceProblemsIT {
     @FieldSource("ROWS")
     void isNamedAndGoesWithItsCure(Row row) {
         String start = "WRONG  services: service " + row.service();
-        String said = Eventually.holds(row.cause(), this::doctor, text -> text.lines().anyMatch(line -> line.matches(start + ".*" + row.cause() + ".*")));
+        String said = Eventually.holds(
+                row.cause(),
+                this::doctor,
+                text -> text.lines().anyMatch(line -> line.matches(start + ".*" + row.cause() + ".*")));
         String command = said.substring(said.indexOf(start)).split("`", 3)[1];
 
-        assertThat(run(command.contains("update") ? "touch /var/state/%s; %s -d".formatted(row, command) : command)).contains(row.shown());
+        assertThat(run(command.contains("update") ? "touch /var/state/%s; %s -d".formatted(row, command) : command))
+                .contains(row.shown());
         run("touch /var/state/" + row);
         if (command.contains("logs")) {
             // The mended program is deployed.
@@ -78,16 +97,23 @@ class ServiceProblemsIT {
     void aDeadNodeHasItsEffectsUnderItWithTheSeverityThatClientsFeel() {
         for (String name : List.of("db", "unused")) {
             create(name, "two --mount=src=%s,dst=/data".formatted(name), "touch /data/row; exec sleep 9999");
-            Eventually.asserted(() -> assertThat(run("docker service ps --format {{.CurrentState}} " + name)).contains("Running"));
+            Eventually.asserted(() -> assertThat(run("docker service ps --format {{.CurrentState}} " + name))
+                    .contains("Running"));
         }
         run("docker service rm unused");
 
         place.machine("kill", "two").must();
 
         Eventually.asserted(() -> assertThat(doctor())
-                .containsSubsequence("\nWRONG  nodes: node two is down", "   WRONG  services: service db", "no task is ready (critical", "   note   volumes: volume unused", "#nodes"));
+                .containsSubsequence(
+                        "\nWRONG  nodes: node two is down",
+                        "   WRONG  services: service db",
+                        "no task is ready (critical",
+                        "   note   volumes: volume unused",
+                        "#nodes"));
         place.machine("start", "two").must();
-        Eventually.asserted(() -> assertThat(doctor()).contains("ok     nodes", "ok     volumes").doesNotContain("service db"));
+        Eventually.asserted(() ->
+                assertThat(doctor()).contains("ok     nodes", "ok     volumes").doesNotContain("service db"));
     }
 
     /// @param options begin with the name of its node

@@ -51,7 +51,8 @@ final class Orders {
             Duration heartbeat,
             Assignments.Trust trust,
             long generation,
-            Quarantine quarantine, Optional<LogRetention> logs) {
+            Quarantine quarantine,
+            Optional<LogRetention> logs) {
         static Common of(View view, Quarantine quarantine) {
             return new Common(
                     view,
@@ -66,7 +67,8 @@ final class Orders {
                             .mapToLong(Membership.LogId::generation)
                             .max()
                             .orElse(0),
-quarantine, view.cluster().map(cluster -> LogRetention.of(cluster.spec().labels())));
+                    quarantine,
+                    view.cluster().map(cluster -> LogRetention.of(cluster.spec().labels())));
         }
     }
 
