@@ -21,6 +21,7 @@ describe('services and nodes', () => {
             ${CREATE} ops_bad --mode replicated-job --restart-condition none busybox sh -c 'echo wrong date; exit 2'
             ${CREATE} ops_good --mode replicated-job busybox true
             ${CREATE} ops_web --secret ops.key --env COLOUR=teal --constraint node.role==manager busybox sh -c 'echo serving; sleep 9999'
+            ${CREATE} ops_front --label 'io.panal.depends-on={"ops_waits1":{"condition":"service_started"}}' busybox sleep 9999
             for n in 1 2 3 4 5; do ${CREATE} ops_waits$n --constraint node.labels.disk==ssd busybox true; done`),
     );
     after(() => run('docker service rm $(docker service ls -q --filter name=ops_) && docker secret rm ops.key'));
@@ -99,6 +100,12 @@ describe('services and nodes', () => {
         await hasNoBarriers(page, 'a node');
         await choose('Change', 'Accept tasks');
         await until('/engine/nodes/worker1', (node) => node.Spec.Availability === 'active');
+    });
+
+    test('a service that waits for a broken one stands under that one', async () => {
+        await open();
+        await card('ops_waits1').locator('.several').getByRole('link', { name: 'ops_front' }).click();
+        await arrives('ops_front');
     });
 
     test('a long table shows the rest on request', async () => {

@@ -19,13 +19,24 @@ final class Outages {
     private Outages() {}
 
     static boolean hasReadyTask(Service service, View view) {
-        return view.tasksOf(service.id()).stream()
-                .anyMatch(task -> task.isDesired()
-                        && task.status().state() == TaskState.RUNNING
-                        && task.nodeId()
-                                .flatMap(view.nodes()::find)
-                                .filter(Node::isDown)
-                                .isEmpty());
+        return view.tasksOf(service.id()).stream().anyMatch(task -> isReady(task, view));
+    }
+
+    /// The seconds for which a task of a crash loop runs do not make its problem less severe.
+    static boolean hasSteadyTask(Service service, Observation seen) {
+        return seen.view().tasksOf(service.id()).stream()
+                .filter(task -> isReady(task, seen.view()))
+                .anyMatch(task -> task.pace().crashes() < 2
+                        || seen.hasLasted(task.status().timestamp(), GRACE));
+    }
+
+    private static boolean isReady(Task task, View view) {
+        return task.isDesired()
+                && task.status().state() == TaskState.RUNNING
+                && task.nodeId()
+                        .flatMap(view.nodes()::find)
+                        .filter(Node::isDown)
+                        .isEmpty();
     }
 
     /// The time stamp of an outage's beginning.

@@ -524,7 +524,7 @@ final class ServiceProblems {
     /// @param cure a format for the service's name
     private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {
         String name = service.spec().name();
-        Severity severity = Outages.hasReadyTask(service, view) ? Severity.WARNING : Severity.CRITICAL;
+        Severity severity = Outages.hasSteadyTask(service, seen) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
                 Problem.Subject.of(service),
                 new Condition(
