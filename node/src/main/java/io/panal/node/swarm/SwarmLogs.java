@@ -21,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 
 /// Reads tasks' logs, from this host or from the task's node.
@@ -115,7 +114,9 @@ public final class SwarmLogs implements TaskLogs {
             return;
         }
         if (message.hasRemaining() && message.get(0) == TASK && message.remaining() <= LINE_BYTES_MAX) {
-            receiver.task(NodeResponses.read(Arrays.copyOfRange(message.array(), 1, message.limit()), KeptTask.class));
+            byte[] task = new byte[message.limit() - 1];
+            message.get(1, task);
+            receiver.task(NodeResponses.read(task, KeptTask.class));
             return;
         }
         if (!message.hasRemaining() || message.get(0) != PACK || message.remaining() > PACK_BYTES) {

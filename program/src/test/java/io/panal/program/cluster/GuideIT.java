@@ -23,7 +23,7 @@ class GuideIT {
     private static final String WHOLE_LAB = "```sh\n(panal lab( status| stop| start| rm)? +#.*\n){5}```";
     /// Commands that may be repeated.
     private static final Pattern REPEATABLE = Pattern.compile(
-            "docker (ps|(node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
+            "docker ((node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
 
     private final Place place = Place.make();
     private boolean isTurnOfDocker;
@@ -62,9 +62,9 @@ class GuideIT {
     }
 
     /// Without a docker client, readers type panal instead of docker. Commands that may be repeated run with both
-    /// clients; the others alternate between them.
+    /// clients; the others alternate between them. Only docker has commands for containers.
     private List<String> said(String line) {
-        if (!line.startsWith("docker ")) {
+        if (!line.startsWith("docker ") || line.contains("docker ps")) {
             return List.of(line);
         }
         String command = line.replaceAll("\\bdocker (?!swarm-)", "panal ");

@@ -307,9 +307,9 @@ class HttpsIT {
 
     @Test
     void aMisplacedLabelAndAWrongPortAreNamed() {
-        create("astray", "--replicas=0 --container-label=io.panal.https=typo.test:80")
-                .must();
-        awaitListed("\\(no route\\) +astray .* under deploy.labels");
+        assertThat(create("astray", "--container-label=io.panal.https=typo.test:80")
+                        .err())
+                .contains("no effect here", "deploy.labels");
         create("typo", "--constraint=node.hostname==b --label=io.panal.https=typo.test:80")
                 .must();
         awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on the label's port 80\n");
@@ -321,7 +321,7 @@ class HttpsIT {
         docker("service update -d --no-resolve-image --label-add=io.panal.https=typo.test:8080 typo")
                 .must();
         awaitListed("typo.test +typo +8080 +1 .* ok\n");
-        docker("service rm typo astray").must();
+        docker("service rm typo").must();
     }
 
     /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
