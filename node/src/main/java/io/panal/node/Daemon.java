@@ -335,6 +335,7 @@ public final class Daemon {
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
+                    ContainerShutdown.handOver(opened.containers(), systemd::stopsWithin);
                     node.announceShutdown();
                 } else {
                     node.announceRestart();

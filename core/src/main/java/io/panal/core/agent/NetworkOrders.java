@@ -29,6 +29,9 @@ public record NetworkOrders(
         List<Network> known,
         List<String> nodes,
         Https https) {
+    /// Before a service's name, it gives the name of its tasks, ready or not.
+    public static final String ALL_TASKS = "all-tasks.";
+
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
@@ -90,7 +93,7 @@ public record NetworkOrders(
     /// @param sealing the keys of an encrypted network; the node must encrypt all of its packets with them
     /// @param peers addresses on other nodes, in alphabetical order
     /// @param services the services, in the order of their ids
-    /// @param named containers of all nodes that belong to no service, and tasks that are not ready yet
+    /// @param named containers of all nodes that belong to no service, and tasks that start or stop
     public record Overlay(
             Id<Network> id,
             String name,
@@ -145,6 +148,7 @@ public record NetworkOrders(
     /// @param routes the service's routes, only in the ingress network
     /// @param authPorts see [io.panal.core.route.Routes#authPorts]
     /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
+    /// @param slotNames the host names of its slots, with or without a task
     public record Balanced(
             Id<Service> id,
             String name,
@@ -156,8 +160,10 @@ public record NetworkOrders(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> authPorts,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<Counted> counted,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<NameScope> scope,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> slotNames) {
         public Balanced {
+            slotNames = List.copyOf(slotNames);
             aliases = List.copyOf(aliases);
             backends = SharedList.copyOf(backends);
             ports = List.copyOf(ports);
@@ -184,11 +190,12 @@ public record NetworkOrders(
                     List.of(),
                     false,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
         Balanced withBackends(List<Backend> others) {
-            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope);
+            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);
         }
 
         public boolean maySleep() {

@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.endpoints.Touched;
 import io.panal.core.model.Certificate;
@@ -113,6 +114,9 @@ final class Changed {
                     service.endpoint()
                             .virtualIps()
                             .forEach(vip -> in(vip.networkId()).services().add(service.id()));
+                    if (!Attachments.hasVirtualIps(service.spec())) {
+                        Attachments.namedBy(service.spec(), view).forEach(network -> in(network).services().add(service.id()));
+                    }
                     if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)) {
                         routesOf(service, view);
                     }

@@ -226,4 +226,9 @@ public record ContainerSpec(
     public record ConfigReference(Optional<FileTarget> file, String configId, String configName) {}
 
     public record Ulimit(String name, long hard, long soft) {}
+
+    /// Whether each slot has a host name that lasts, such as `db-{{.Task.Slot}}`.
+    public boolean namesSlots() {
+        return hostname.contains(".Task.Slot");
+    }
 }

@@ -175,6 +175,9 @@ public interface Label {
     /// `pre_stop`.
     Setting<Hooks> HOOKS =
             label("hooks", json(Hooks.class, "{\"pre_start\":[{\"command\":[\"migrate\"]}]}"), DEPLOYER, SERVICE);
+    /// A shell command that runs in a task before its stop signal, as `pre_stop` does. It can
+    /// [hand a primary's role over](networking.md#members-of-a-cluster).
+    Setting<String> PRE_STOP = label("pre-stop", COMMAND, DEPLOYER, SERVICE);
     /// When a job runs. `panal stack deploy` writes it from `triggers`.
     Setting<Schedule> SCHEDULE = label(
             "schedule", json(Schedule.class, "{\"cron\":\"0 3 * * *\",\"time_zone\":\"UTC\"}"), DEPLOYER, SERVICE);

@@ -1,8 +1,8 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.core.codec.Codec;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Settings of a service beyond Docker's specification.
 ///
@@ -35,9 +36,10 @@ public record ServiceExtensions(
     }
 
     static ServiceExtensions of(Settings settings) {
+        Hooks hooks = settings.find(Label.HOOKS).orElse(Hooks.NONE);
         return new ServiceExtensions(
                 settings.find(Label.DEPENDS_ON).map(Dependencies::services).orElse(Map.of()),
-                settings.find(Label.HOOKS).orElse(Hooks.NONE),
+                settings.find(Label.PRE_STOP).map(hooks::endingWith).orElse(hooks),
                 settings.find(Label.SCHEDULE),
                 settings.find(Label.HOST).orElse(HostWishes.NONE));
     }
@@ -128,6 +130,11 @@ public record ServiceExtensions(
             preStart = List.copyOf(preStart);
             postStart = List.copyOf(postStart);
             preStop = List.copyOf(preStop);
+        }
+
+        private Hooks endingWith(String shellCommand) {
+            var last = new Hook(List.of("/bin/sh", "-c", shellCommand), "", false, "", List.of(), "", false);
+            return new Hooks(preStart, postStart, Stream.concat(preStop.stream(), Stream.of(last)).toList());
         }
 
         public Hooks startingWith(List<Hook> other) {

@@ -119,7 +119,7 @@ public final class TaskTemplate {
     /// Knows only the values that all tasks of a slot share, on whichever node they run.
     ///
     /// @param slot below 1 if the slot has no lasting number
-    static TaskTemplate ofSlot(Service service, int slot) {
+    public static TaskTemplate ofSlot(Service service, int slot) {
         var template = new TaskTemplate(service.spec().labels(), WORK_OF_NAME);
         template.values.put(".Service.ID", service.id().value());
         template.values.put(".Service.Name", service.spec().name());

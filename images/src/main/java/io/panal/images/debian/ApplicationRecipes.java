@@ -57,6 +57,24 @@ final class ApplicationRecipes {
         return new Recipe("mariadb", "mariadb-server", others, Recipes.INSTALLATION, steps, run);
     }
 
+    /// With Sentinel, which is `redis-server --sentinel`.
+    static Recipe redis() {
+        List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
+        steps.addAll(List.of(
+                new PackageStep.Line("etc/passwd", "redis:x:999:999::/data:/bin/sh"),
+                new PackageStep.Line("etc/group", "redis:x:999:"),
+                new PackageStep.Directory("data", "rwxr-xr-x"),
+                new PackageStep.Owner("data", 999)));
+        Run run = new Run(
+                List.of(),
+                List.of("redis-server", "--dir", "/data", "--protected-mode", "no"),
+                Map.of("PATH", Recipes.PATH),
+                List.of("6379/tcp"),
+                List.of("/data"),
+                "");
+        return new Recipe("redis", "redis-server", Recipes.BASE, Recipes.INSTALLATION, steps, run);
+    }
+
     /// WordPress with Apache and PHP.
     static Recipe wordpress() {
         List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);

@@ -60,7 +60,7 @@ public final class DebianImages {
     }
 
     /// The replacement for an image of the public registry, if one can be built: busybox, debian, eclipse-temurin,
-    /// mariadb, nginx, postgres, registry, wordpress.
+    /// mariadb, nginx, postgres, redis, registry, wordpress.
     ///
     /// @param path such as `library/nginx`
     /// @param tag `latest`, or the beginning of a version

@@ -61,6 +61,7 @@ final class Recipes {
             case "library/registry" -> Optional.of(registry());
             case "library/postgres" -> Optional.of(postgres());
             case "library/eclipse-temurin" -> Optional.of(java(!tag.contains("jre")));
+            case "library/redis" -> Optional.of(ApplicationRecipes.redis());
             case "library/mariadb" -> Optional.of(ApplicationRecipes.mariadb());
             case "library/wordpress" -> Optional.of(ApplicationRecipes.wordpress());
             default -> Optional.empty();

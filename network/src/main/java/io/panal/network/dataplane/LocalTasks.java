@@ -123,7 +123,8 @@ final class LocalTasks implements Closeable {
                         ownNames(plan),
                         servers,
                         named.isEmpty() && plan.hasOutsideAccess(),
-                        plan.task().names().stack()));
+                        plan.task().names().stack(),
+ resolver.searchDomains(plan.task().names().search())));
     }
 
     private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {

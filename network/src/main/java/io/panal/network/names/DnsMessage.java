@@ -87,6 +87,17 @@ public final class DnsMessage {
         return name;
     }
 
+    /// The name without a domain at its end; empty if it is not in that domain.
+    Optional<String> nameBefore(String domain) {
+        String suffix = "." + domain.toLowerCase(Locale.ROOT);
+        String full = domain.endsWith(".") ? name + "." : name;
+        return full.endsWith(suffix) ? Optional.of(full.substring(0, full.length() - suffix.length())) : Optional.empty();
+    }
+
+    boolean asksFor(InetAddress address) {
+        return type == (address.getAddress().length == 4 ? TYPE_A : TYPE_AAAA);
+    }
+
     int type() {
         return type;
     }
@@ -129,7 +140,7 @@ public final class DnsMessage {
     public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
         List<InetAddress> fitting = addresses.stream()
-                .filter(address -> (type == TYPE_A || type == TYPE_AAAA) && address.getAddress().length == length)
+                .filter(this::asksFor)
                 .toList();
         int room = datagram ? Math.max(0, limitBytes - questionEnd) / (12 + length) : 0xffff / (12 + length);
         boolean cut = fitting.size() > room;

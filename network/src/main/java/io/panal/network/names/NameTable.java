@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The names in the cluster's networks and in this host's own ones. It does not change; [#next] creates the next
@@ -32,12 +33,13 @@ public final class NameTable {
     private static final String REVERSE6 = ".ip6.arpa";
 
     /// Neither the full name of a stack's service nor a name outside the swarm looks like this.
-    private static final Pattern SHORT_NAME = Pattern.compile("(tasks\\.)?[^._]+");
+    private static final Pattern SHORT_NAME = Pattern.compile("((all-)?tasks\\.)?[^._]+");
 
     public static final NameTable EMPTY = new NameTable();
 
     private final Map<String, LazyZone> zones = new HashMap<>();
     private final Set<String> networks = new HashSet<>();
+    private final Map<String, List<OverlayNetwork.Subnet>> subnets = new HashMap<>();
 
     /// @param services names of an overlay's services
     /// @param addresses the addresses by name, of endpoints on this node
@@ -62,6 +64,12 @@ public final class NameTable {
                     services.addresses(name, isSeen).collect(Collectors.toCollection(LinkedHashSet::new));
             found.addAll(addresses.getOrDefault(name, Set.of()));
             return found;
+        }
+
+        /// The name without that of this network at its end.
+        String bare(String full) {
+            String suffix = "." + name.toLowerCase(Locale.ROOT);
+            return full.endsWith(suffix) ? full.substring(0, full.length() - suffix.length()) : full;
         }
 
         Optional<String> nameOf(InetAddress address) {
@@ -108,6 +116,7 @@ public final class NameTable {
         NameTable next = new NameTable();
         for (OverlayNetwork overlay : overlays) {
             next.networks.add(overlay.id());
+            next.subnets.put(overlay.id(), overlay.subnets());
             if (!overlay.ingress()) {
                 ServiceNames before = Optional.ofNullable(zones.get(overlay.id()))
                         .map(LazyZone::services)
@@ -132,6 +141,7 @@ public final class NameTable {
         }
         next.zones.putAll(zones);
         next.networks.addAll(networks);
+        next.subnets.putAll(subnets);
         return next;
     }
 
@@ -197,10 +207,7 @@ public final class NameTable {
     /// A visitor of a deployer's network gets its short names only where it can mean no other network: it has
     /// none, or it names this one.
     private Optional<List<InetAddress>> ofOtherStack(String name, List<String> networkIds) {
-        // Of the known networks, only the ingress network has no zone.
-        long withNames = networkIds.stream()
-                .filter(id -> zones.containsKey(id) || !networks.contains(id))
-                .count();
+        long withNames = countWithNames(networkIds);
         return first(name, networkIds, (zone, bare) -> {
             boolean isMeant = (withNames == 1 || !bare.equals(name))
                     && SHORT_NAME.matcher(bare).matches();
@@ -215,10 +222,9 @@ public final class NameTable {
             Optional<Zone> known = zone(networkId);
             if (known.isPresent()) {
                 Zone zone = known.get();
-                String suffix = "." + zone.name().toLowerCase(Locale.ROOT);
                 Set<InetAddress> found = lookup.apply(zone, name);
-                if (found.isEmpty() && name.endsWith(suffix)) {
-                    found = lookup.apply(zone, name.substring(0, name.length() - suffix.length()));
+                if (found.isEmpty() && !zone.bare(name).equals(name)) {
+                    found = lookup.apply(zone, zone.bare(name));
                 }
                 if (!found.isEmpty()) {
                     List<InetAddress> shuffled = new ArrayList<>(found);
@@ -228,6 +234,36 @@ public final class NameTable {
             }
         }
         return Optional.empty();
+    }
+
+    /// Whether a name belongs to these networks even without an address, so that no other server is asked for it.
+    /// An alias with a dot does not: it may be a public name too.
+    public boolean isReserved(String name, List<String> networkIds, Optional<String> stack) {
+        Optional<InetAddress> address = reversed(name);
+        if (address.isPresent()) {
+            return networkIds.stream()
+                    .flatMap(id -> subnets.getOrDefault(id, List.of()).stream())
+                    .anyMatch(subnet -> Cidr.of(subnet.cidr()).contains(address.get()));
+        }
+        Predicate<NameScope> isSeen = isOf(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
+        return ServiceNames.TASKS_OF_SERVICE.matcher(name).matches()
+                || isOfTasks(name, networkIds, stack)
+                || (!name.contains(".") && zones(networkIds).anyMatch(zone -> zone.services().seen(name, isSeen).findAny().isPresent()));
+    }
+
+    /// See [ServiceNames#isOfTasks].
+    boolean isOfTasks(String name, List<String> networkIds, Optional<String> stack) {
+        return zones(networkIds)
+                .anyMatch(zone -> Stream.of(name, zone.bare(name)).anyMatch(form -> zone.services().isOfTasks(form, isOf(stack))));
+    }
+
+    private Stream<Zone> zones(List<String> networkIds) {
+        return networkIds.stream().flatMap(id -> zone(id).stream());
+    }
+
+    /// Of the known networks, only the ingress network has no zone.
+    private long countWithNames(List<String> networkIds) {
+        return networkIds.stream().filter(id -> zones.containsKey(id) || !networks.contains(id)).count();
     }
 
     /// Whether a network is known, and no ready task in it has this name of a service.
@@ -242,8 +278,7 @@ public final class NameTable {
     /// The name of an address, which is given as `4.3.2.1.in-addr.arpa`, or with 32 digits in `ip6.arpa`.
     public Optional<String> nameOf(String reverse, List<String> networkIds) {
         return reversed(reverse)
-                .flatMap(address -> networkIds.stream()
-                        .flatMap(id -> zone(id).stream())
+                .flatMap(address -> zones(networkIds)
                         .flatMap(zone -> zone.nameOf(address).map(name -> name + "." + zone.name()).stream())
                         .findFirst());
     }

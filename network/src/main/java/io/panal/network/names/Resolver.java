@@ -37,8 +37,6 @@ import java.util.regex.Pattern;
 public final class Resolver implements Closeable {
     static final System.Logger LOG = System.getLogger(Resolver.class.getName());
     public static final InetAddress ADDRESS = InetAddress.ofLiteral("127.0.0.11");
-    /// `tasks.NAME` is always a name of the cluster, but `tasks.example.org` may exist elsewhere.
-    private static final Pattern TASKS_OF_SERVICE = Pattern.compile("tasks\\.[^.]+");
 
     private static final int LARGEST_BYTES = 65_535;
     /// The most that a connection or a forwarded query holds, beside the query itself.
@@ -84,6 +82,7 @@ public final class Resolver implements Closeable {
     /// @param outside whether the task has access to the outside. Without it, the host's servers are not
     ///     asked
     /// @param stack see [TaskNetwork.Names]
+    /// @param search the domains that the task appends to names
     public record Client(
             Sockets sockets,
             List<String> networkIds,
@@ -91,7 +90,29 @@ public final class Resolver implements Closeable {
             Map<TaskNetwork.OwnName, List<InetAddress>> ownNames,
             List<UpstreamServers.Server> servers,
             boolean outside,
-            Optional<String> stack) {
+            Optional<String> stack,
+            List<String> search) {
+        /// The response for a name that has no address, if no other server may have one for it.
+        private Optional<ByteBuffer> denial(DnsMessage query, NameTable table) {
+            if (!table.hasAll(networkIds)) {
+                return Optional.empty();
+            }
+            if (table.isReserved(query.name(), networkIds, stack)) {
+                return Optional.of(query.noSuchName());
+            }
+            // A client appends its search domains only after it has got no address. Otherwise it means a host outside.
+            for (String domain : search) {
+                Optional<String> bare = query.nameBefore(domain).filter(name -> table.isOfTasks(name, networkIds, stack));
+                if (bare.isPresent()) {
+                    List<InetAddress> found = table.addresses(bare.get(), networkIds, stack).orElse(List.of());
+                    if (found.stream().noneMatch(query::asksFor)) {
+                        return Optional.of(found.isEmpty() ? query.noSuchName() : query.response(List.of(), true));
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
         /// The task's own addresses, if the name leads to them now.
         private Optional<List<InetAddress>> itself(String name, NameTable table) {
             return ownNames.entrySet().stream()
@@ -151,6 +172,11 @@ public final class Resolver implements Closeable {
         Resolver resolver = new Resolver(Selector.open(), upstream);
         LastingThreads.platform("resolver").start(resolver::run);
         return resolver;
+    }
+
+    /// The search domains of a task that has asked for these.
+    public List<String> searchDomains(List<String> requested) {
+        return requested.isEmpty() ? upstream.values("search") : requested;
     }
 
     public UpstreamWatch watch() {
@@ -306,7 +332,7 @@ public final class Resolver implements Closeable {
         }
         NameTable table = names;
         if (query.type() == DnsMessage.TYPE_PTR) {
-            return table.nameOf(query.name(), client.networkIds()).map(query::response);
+            return table.nameOf(query.name(), client.networkIds()).map(query::response).or(() -> client.denial(query, table));
         }
         return client.links().stream()
                 .filter(link -> link.name().equalsIgnoreCase(query.name()))
@@ -320,7 +346,8 @@ public final class Resolver implements Closeable {
                 .findFirst()
                 .or(() -> client.itself(query.name(), table))
                 .or(() -> table.addresses(query.name(), client.networkIds(), client.stack()))
-                .map(addresses -> query.response(addresses, datagram));
+                .map(addresses -> query.response(addresses, datagram))
+                .or(() -> client.denial(query, table));
     }
 
     /// Answers from the cluster's names, and first waits until those of the client's networks are known.
@@ -347,7 +374,7 @@ public final class Resolver implements Closeable {
         boolean isComplete = names.hasAll(client.networkIds());
         if (isComplete
                 || !query.name().contains(".")
-                || TASKS_OF_SERVICE.matcher(query.name()).matches()) {
+                || ServiceNames.TASKS_OF_SERVICE.matcher(query.name()).matches()) {
             return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
@@ -374,9 +401,6 @@ public final class Resolver implements Closeable {
     }
 
     private ByteBuffer askServers(Client client, DnsMessage query, boolean datagram) {
-        if (TASKS_OF_SERVICE.matcher(query.name()).matches()) {
-            return query.noSuchName();
-        }
         Optional<ByteBuffer> response = upstream.ask(query, client.servers(upstream), datagram);
         if (client.servers().isEmpty() && client.outside()) {
             watch.saw(query, response);

@@ -1,6 +1,7 @@
 package io.panal.network.names;
 
 import io.panal.core.agent.NameScope;
+import io.panal.core.agent.NetworkOrders;
 import io.panal.network.plan.OverlayNetwork;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
@@ -26,7 +29,12 @@ import org.pcollections.PMap;
 record ServiceNames(
         List<OverlayNetwork.Service> services, PMap<String, List<Answer>> answers, PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
-    /// The addresses of a name in one service.
+    /// `tasks.NAME` is always a name of the cluster, but `tasks.example.org` may exist elsewhere.
+    static final Pattern TASKS_OF_SERVICE = Pattern.compile("(all-)?tasks\\.[^.]+");
+    /// `SERVICE.SLOT.ID`, or `SERVICE.NODE.ID` of a global service.
+    private static final Pattern TASK = Pattern.compile("([^.]+)\\.([0-9]+|[0-9a-z]{25})(\\.[0-9a-z]{25})?");
+
+    /// The addresses of a name in one service; none while no task has it.
     ///
     /// @param scope present if the name is a deployer's alias or host name
     record Answer(OverlayNetwork.Service service, Set<InetAddress> addresses, Optional<NameScope> scope) {}
@@ -61,15 +69,28 @@ record ServiceNames(
     /// @param name the name in lower case
     /// @param isSeen chooses among the aliases and host names of deployers
     Stream<InetAddress> addresses(String name, Predicate<NameScope> isSeen) {
+        return seen(name, isSeen).flatMap(answer -> answer.addresses().stream());
+    }
+
+    /// Whether it is the name of a slot, of a task, or of all tasks of a service, with or without an address.
+    boolean isOfTasks(String name, Predicate<NameScope> isSeen) {
+        Matcher task = TASK.matcher(name);
+        return (task.matches() && seen(task.group(1), isSeen).findAny().isPresent())
+                || seen(name, isSeen).anyMatch(answer -> TASKS_OF_SERVICE.matcher(name).matches()
+                        || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
+    }
+
+    Stream<Answer> seen(String name, Predicate<NameScope> isSeen) {
         return answers.getOrDefault(name, List.of()).stream()
-                .filter(answer -> answer.scope().stream().allMatch(isSeen))
-                .flatMap(answer -> answer.addresses().stream());
+                .filter(answer -> answer.scope().stream().allMatch(isSeen));
     }
 
     /// The names of the service and of its tasks, which the leader has judged to be its stack's.
     private static Set<String> uniqueNames(OverlayNetwork.Service service) {
+        // A task that is not ready comes as a service with the name `SERVICE.SLOT.ID`.
+        String ofService = service.name().split("\\.", 2)[0];
         return Stream.concat(
-                        Stream.of(service.name(), "tasks." + service.name()),
+                        Stream.of(service.name(), "tasks." + service.name(), NetworkOrders.ALL_TASKS + ofService),
                         service.backends().stream()
                                 .flatMap(backend -> backend.names().stream().limit(1)))
                 .map(name -> name.toLowerCase(Locale.ROOT))
@@ -89,7 +110,9 @@ record ServiceNames(
         for (String name : names) {
             add(result, name, addresses);
             add(result, "tasks." + name, tasks);
+            add(result, NetworkOrders.ALL_TASKS + name, tasks);
         }
+        service.slotNames().forEach(name -> add(result, name, List.of()));
         for (OverlayNetwork.Backend backend : service.backends()) {
             backend.names().forEach(name -> add(result, name, List.of(InetAddress.ofLiteral(backend.ip()))));
         }
@@ -97,10 +120,8 @@ record ServiceNames(
     }
 
     private static void add(Map<String, Set<InetAddress>> result, String name, List<InetAddress> addresses) {
-        if (!addresses.isEmpty()) {
             result.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
                     .addAll(addresses);
-        }
     }
 
     private static Map<InetAddress, String> nameByAddress(OverlayNetwork.Service service) {

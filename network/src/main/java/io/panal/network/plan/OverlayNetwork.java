@@ -109,14 +109,16 @@ public record OverlayNetwork(
     /// @param aliases additional names in this overlay
     /// @param backends tasks that may get new connections, in the same order on all nodes
     /// @param scope empty for an administrator's service, whose names everybody resolves
+    /// @param slotNames the host names of its slots, with or without a task
     public record Service(
-            String name, List<String> aliases, List<String> vips, List<Backend> backends, Optional<NameScope> scope) {
+            String name, List<String> aliases, List<String> vips, List<Backend> backends, Optional<NameScope> scope, List<String> slotNames) {
         public Service(String name, List<String> aliases, List<String> vips, List<Backend> backends) {
-            this(name, aliases, vips, backends, Optional.empty());
+            this(name, aliases, vips, backends, Optional.empty(), List.of());
         }
 
         public Service {
             aliases = List.copyOf(aliases);
+            slotNames = List.copyOf(slotNames);
             vips = List.copyOf(vips);
             backends = List.copyOf(backends);
         }
@@ -124,7 +126,7 @@ public record OverlayNetwork(
         /// Returns this object if no backend is avoided, so that [ListChange] recognizes it.
         private Service without(Set<String> avoided) {
             List<Backend> others = others(backends, Backend::ip, avoided);
-            return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope);
+            return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope, slotNames);
         }
     }
 

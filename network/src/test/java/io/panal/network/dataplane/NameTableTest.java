@@ -121,7 +121,7 @@ class NameTableTest {
                 List.of(chosen),
                 List.of(),
                 List.of(new OverlayNetwork.Backend("10.0.0." + number, names)),
-                Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)));
+                Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)), List.of());
     }
 
     @ParameterizedTest(name = "stack {0} in {1} asks for {2}")

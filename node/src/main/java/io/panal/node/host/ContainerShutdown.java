@@ -1,7 +1,9 @@
 package io.panal.node.host;
 
+import io.panal.containers.lifecycle.ContainerHooks;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
+import io.panal.kernel.system.Interrupts;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -26,14 +28,29 @@ public final class ContainerShutdown {
                 .filter(container ->
                         container.state().isRunning() || container.restarts().pending())
                 .toList();
-        running.stream()
-                .map(container -> ContainerDetails.of(container).stopGrace())
-                .map(grace -> grace.isNegative() || grace.compareTo(LONGEST_GRACE) > 0 ? LONGEST_GRACE : grace)
-                .max(Duration::compareTo)
-                .ifPresent(announce);
+        forAll(running, announce, container -> end(containers, container));
+    }
+
+    /// Runs the tasks' `pre_stop` hooks. Call it while the swarm still counts on this node: afterwards no other
+    /// task reaches them.
+    public static void handOver(Containers containers, Consumer<Duration> announce) {
+        List<Container> hooked = containers.list().stream()
+                .filter(container -> !ContainerHooks.of(container).preStop().isEmpty())
+                .toList();
+        var hooks = new ContainerHooks(containers);
+        forAll(hooked, announce, task -> Interrupts.runOrReturn(() -> hooks.beforeStop(task.id(), grace(task))));
+    }
+
+    private static void forAll(List<Container> all, Consumer<Duration> announce, Consumer<Container> action) {
+        all.stream().map(ContainerShutdown::grace).max(Duration::compareTo).ifPresent(announce);
         try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
-            running.forEach(container -> each.execute(() -> end(containers, container)));
+            all.forEach(container -> each.execute(() -> action.accept(container)));
         }
+    }
+
+    private static Duration grace(Container container) {
+        Duration grace = ContainerDetails.of(container).stopGrace();
+        return grace.isNegative() || grace.compareTo(LONGEST_GRACE) > 0 ? LONGEST_GRACE : grace;
     }
 
     private static void end(Containers containers, Container container) {

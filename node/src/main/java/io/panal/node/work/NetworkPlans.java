@@ -142,7 +142,8 @@ final class NetworkPlans {
                         .flatMap(backend -> withIpv6(backend.ip(), backend.lacksIpv6() ? List.of() : ipv6)
                                 .map(ip -> new OverlayNetwork.Backend(ip, names(backend))))
                         .toList(),
-                service.scope());
+                service.scope(),
+ service.slotNames());
     }
 
     /// Whether a virtual address of IPv6 would lead to none of its tasks.
@@ -160,7 +161,8 @@ final class NetworkPlans {
                 withIpv6(container.ip(), container.lacksIpv6() ? List.of() : ipv6)
                         .map(ip -> new OverlayNetwork.Backend(ip, List.of(names.getFirst())))
                         .toList(),
-                container.scope());
+                container.scope(),
+ List.of());
     }
 
     /// The task's own name comes first, because reverse lookups return it.

@@ -2,6 +2,7 @@ package io.panal.node.work;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.containers.lifecycle.ContainerHooks;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.ExecPlan;
 import io.panal.containers.lifecycle.Execution;
@@ -26,15 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs a service's hooks: commands before its tasks start, after that, and before they are stopped.
+/// Runs a service's `pre_start` hooks. [ContainerHooks] runs the others.
 ///
 /// The container's record contains them, so that they survive a restart of the daemon.
 final class TaskHooks {
-    private static final System.Logger LOG = System.getLogger(TaskHooks.class.getName());
-
-    /// Least time for a task to end by itself after its hooks have used up the grace period.
-    private static final Duration GRACE_MIN = Duration.ofSeconds(1);
-
     private final Containers containers;
     private final ContainerCreation creation;
     /// Containers of tasks that are no longer wanted, while their hooks run.
@@ -46,11 +42,7 @@ final class TaskHooks {
     }
 
     private Optional<Container> withHooks(String id) {
-        return containers.find(id).filter(known -> !of(known).equals(Hooks.NONE));
-    }
-
-    private static Hooks of(Container task) {
-        return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
+        return containers.find(id).filter(known -> !ContainerHooks.of(known).equals(Hooks.NONE));
     }
 
     /// Runs each `pre_start` hook to its end, in its own container with the task's networks and mounts.
@@ -59,7 +51,7 @@ final class TaskHooks {
     void beforeStart(String id) throws IOException, InterruptedException {
         Optional<Container> task = withHooks(id);
         if (task.isPresent()) {
-            for (Hook hook : of(task.get()).preStart()) {
+            for (Hook hook : ContainerHooks.of(task.get()).preStart()) {
                 runInOwnContainer(task.get().plan(), hook);
             }
             refuseAbandoned(id);
@@ -74,7 +66,7 @@ final class TaskHooks {
             refuseAbandoned(task.id());
             int code = containers.await(plan.id());
             if (code != 0) {
-                throw failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
+                throw ContainerHooks.failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
             }
         } finally {
             containers.removeWithVolumes(plan.id(), true);
@@ -137,90 +129,6 @@ final class TaskHooks {
 
     private static String text(ByteBuffer bytes) {
         return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
-    }
-
-    private static ContainersException failed(String turn, Hook hook, int code, String said) {
-        return ContainersException.failed("%s command \"%s\" ended with exit code %d%s"
-                .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
-    }
-
-    /// Runs each `post_start` hook to its end in the task's container, as long as that runs.
-    ///
-    /// @throws ContainersException if one fails
-    void afterStart(String id) throws IOException, InterruptedException {
-        Optional<Container> task = withHooks(id);
-        if (task.isPresent()) {
-            for (Hook hook : of(task.get()).postStart()) {
-                runInTask("post_start", id, hook);
-            }
-        }
-    }
-
-    private void runInTask(String turn, String id, Hook hook) throws IOException, InterruptedException {
-        Execution execution;
-        try {
-            execution = containers.exec(id, plan(hook));
-        } catch (ContainersException refused) {
-            if (isRunning(id)) {
-                throw refused;
-            }
-            return;
-        }
-        var said = new StringBuilder();
-        execution.forward((_, bytes) -> {
-            said.setLength(0);
-            said.append(new String(bytes, StandardCharsets.UTF_8));
-        });
-        int code = execution.await();
-        if (code != 0 && isRunning(id)) {
-            throw failed(turn, hook, code, said.toString().strip().replaceFirst("(?s)^.*\n", ""));
-        }
-    }
-
-    private boolean isRunning(String id) {
-        return containers.find(id).filter(now -> now.state().isRunning()).isPresent();
-    }
-
-    private static ExecPlan plan(Hook hook) {
-        return new ExecPlan(
-                hook.command(),
-                hook.environment(),
-                hook.user().isEmpty() ? Optional.empty() : Optional.of(hook.user()),
-                hook.workingDirectory().isEmpty() ? Optional.empty() : Optional.of(hook.workingDirectory()),
-                false,
-                false,
-                hook.privileged(),
-                Optional.empty());
-    }
-
-    /// Runs all `pre_stop` hooks at once in the task's container, for at most the grace period. The task is
-    /// stopped even if one fails.
-    ///
-    /// @return what is left of the grace period
-    Duration beforeStop(String id, Duration grace) throws InterruptedException {
-        Optional<Container> task = withHooks(id).filter(now -> now.state().isRunning());
-        if (task.isEmpty() || of(task.get()).preStop().isEmpty()) {
-            return grace;
-        }
-        Deadline end = Deadline.after(grace);
-        Thread commands = Thread.ofVirtual().name("pre-stop-" + id).start(() -> prepareStop(id, of(task.get())));
-        if (!commands.join(grace)) {
-            LOG.log(WARNING, "pre_stop still runs after the task's stop grace period container=" + id);
-            commands.interrupt();
-        }
-        return end.left().compareTo(GRACE_MIN) < 0 ? GRACE_MIN : end.left();
-    }
-
-    private void prepareStop(String id, Hooks hooks) {
-        for (Hook hook : hooks.preStop()) {
-            try {
-                runInTask("pre_stop", id, hook);
-            } catch (IOException failed) {
-                LOG.log(WARNING, () -> "pre_stop failed container=%s reason=%s".formatted(id, failed.getMessage()));
-            } catch (InterruptedException _) {
-                return;
-            }
-        }
     }
 
     /// Removes containers of `pre_start` hooks that a former daemon left.

@@ -7,6 +7,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.containers.images.EarlyPulls;
 import io.panal.containers.images.ImageSource;
 import io.panal.containers.lifecycle.ContainerEvent;
+import io.panal.containers.lifecycle.ContainerHooks;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.plan.Container;
@@ -376,7 +377,7 @@ public final class TaskWork implements AutoCloseable {
             } finally {
                 runtime.leave();
             }
-            hooks.afterStart(container);
+            new ContainerHooks(containers).afterStart(container);
             started(task, container);
         } catch (IOException refused) {
             releaseResources(task);
@@ -494,7 +495,7 @@ public final class TaskWork implements AutoCloseable {
     /// The agent learns of the end through the container's event. A container that no longer exists counts as
     /// ended.
     private void stop(Id<Task> task, String container, String signal, Duration grace) {
-        Interrupts.runOrReturn(() -> stopContainer(task, container, signal, hooks.beforeStop(container, grace)));
+        Interrupts.runOrReturn(() -> stopContainer(task, container, signal, new ContainerHooks(containers).beforeStop(container, grace)));
     }
 
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {

@@ -168,8 +168,7 @@ class GuardsTest {
                         resolver.resolve(spec, users).routes(),
                         List.of(1, 8080),
                         replaced.contains(spec.name()),
-                        counted,
-                        Optional.empty()))
+                        counted, Optional.empty(), List.of()))
                 .toList();
         counter.traffic().follow(balanced);
         haproxy.match(Sites.of(

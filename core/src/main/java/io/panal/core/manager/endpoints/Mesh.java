@@ -79,10 +79,10 @@ final class Mesh {
     private Pages<Place> places = Pages.by(place -> place.peer().ip());
     private Pages<Balanced> services = Pages.by(service -> service.id().value());
     private List<Named> named = List.of();
-    /// The names of tasks that have started, and are not ready yet.
-    private final NavigableMap<Id<Task>, Named> starting = new TreeMap<>();
+    /// The names of tasks that have started, and are not ready yet or are stopping.
+    private final NavigableMap<Id<Task>, Named> unready = new TreeMap<>();
 
-    private boolean hasStartingChanged;
+    private boolean hasUnreadyChanged;
     private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
 
     private static final class Backends {
@@ -178,8 +178,8 @@ final class Mesh {
         NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
         concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> balanced(id, view))));
         services = services.with(balanced);
-        named = touched.guests().isEmpty() && !hasStartingChanged ? named : named(view);
-        hasStartingChanged = false;
+        named = touched.guests().isEmpty() && !hasUnreadyChanged ? named : named(view);
+        hasUnreadyChanged = false;
         if (places != previousPlaces || services != previousServices || !named.equals(previousNamed)) {
             moved.addAll(nodes.keySet());
         }
@@ -243,21 +243,23 @@ final class Mesh {
                         guest.attachment().aliases(),
                         lacksIpv6(guest.attachment()),
                         Optional.empty()));
-        return Stream.concat(guests, starting.values().stream()).collect(Collectors.toUnmodifiableList());
+        return Stream.concat(guests, unready.values().stream()).collect(Collectors.toUnmodifiableList());
     }
 
     /// A member of Galera or etcd becomes ready only after the others have reached it by its host name. Only the
     /// service's names wait for readiness, also if the host name is one of them.
-    private void nameStarting(Service service, Task task, View view) {
+    private void nameUnready(Service service, Task task, View view) {
         Task.Attachment attachment = attachment(task.networksAttachments()).orElseThrow();
         List<String> names = new ArrayList<>(others(service, task, view));
         names.removeIf(name -> name.equalsIgnoreCase(service.spec().name())
                 || attachment.aliases().stream().anyMatch(name::equalsIgnoreCase));
         names.addFirst(name(service, task));
+        names.add(NetworkOrders.ALL_TASKS + service.spec().name());
+        Attachments.aliases(service.spec(), network).forEach(alias -> names.add(NetworkOrders.ALL_TASKS + alias));
         // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
         if (task.status().hasProcess() || hostname(service, task, view).isPresent()) {
-            starting.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment), scope(service)));
-            hasStartingChanged = true;
+            unready.put(task.id(), new Named(address(attachment), names, lacksIpv6(attachment), scope(service)));
+            hasUnreadyChanged = true;
         }
     }
 
@@ -269,7 +271,7 @@ final class Mesh {
     ///
     /// @param concerned receives its service
     private Optional<Member> follow(Id<Task> id, View view, Set<Id<Service>> concerned) {
-        hasStartingChanged |= starting.remove(id) != null;
+        hasUnreadyChanged |= unready.remove(id) != null;
         Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
             concerned.add(service);
             backends.computeIfPresent(service, (_, known) -> {
@@ -289,10 +291,11 @@ final class Mesh {
         concerned.add(task.serviceId());
         Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
         known.tasks++;
-        if (task.isDesired()
-                && task.status().state() == TaskState.STARTING
-                && !network.spec().ingress()) {
-            view.services().find(task.serviceId()).ifPresent(service -> nameStarting(service, task, view));
+        boolean isUnready = task.isDesired()
+                ? task.status().state() == TaskState.STARTING
+                : !node.get().isDown() && isHandingOver(task, view);
+        if (isUnready && !network.spec().ingress()) {
+            view.services().find(task.serviceId()).ifPresent(service -> nameUnready(service, task, view));
         }
         if (task.isDesired() && task.status().state() == TaskState.RUNNING) {
             view.services()
@@ -318,6 +321,15 @@ final class Mesh {
                 node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
     }
 
+    /// Whether other members may need a task that is to stop. Any other task loses its names first, as in Docker,
+    /// because clients may use a host name that all replicas share.
+    private static boolean isHandingOver(Task task, View view) {
+        return task.status().state().compareTo(TaskState.STARTING) >= 0
+                && view.revisions().find(task.origin().revision()).stream()
+                        .anyMatch(revision -> revision.spec().containerSpec().filter(ContainerSpec::namesSlots).isPresent()
+                                || revision.extensions().stream().anyMatch(more -> !more.hooks().preStop().isEmpty()));
+    }
+
     /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the
     /// task, because a client that only reads would wait forever. If the task has not been replaced, the node may
     /// only be silent, and the task may still answer.
@@ -325,7 +337,7 @@ final class Mesh {
         return node.isDown() && !task.isDesired();
     }
 
-    /// A service in this network; empty if it has no address, task or route here.
+    /// A service in this network; empty if it has no name, address, task or route here.
     private Optional<Balanced> balanced(Id<Service> id, View view) {
         return view.services()
                 .find(id)
@@ -337,7 +349,12 @@ final class Mesh {
                         view))
                 .filter(service -> backends.containsKey(id)
                         || !service.vip().isEmpty()
-                        || !service.routes().isEmpty());
+                        || !service.routes().isEmpty()
+                        || hasOnlyNames(view.services().require(id), view));
+    }
+
+    private boolean hasOnlyNames(Service service, View view) {
+        return !Attachments.hasVirtualIps(service.spec()) && Attachments.namedBy(service.spec(), view).contains(network.id());
     }
 
     private Balanced balanced(Service service, List<Route> routes, View view) {
@@ -374,7 +391,8 @@ final class Mesh {
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
                                 .map(policy -> new NetworkOrders.Counted(policy.maySleep() && !service.isStopped())),
-                scope(service));
+                scope(service),
+                network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }
 
     private Optional<NameScope> scope(Service service) {

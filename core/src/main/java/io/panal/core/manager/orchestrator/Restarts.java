@@ -28,6 +28,10 @@ final class Restarts {
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
 
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(1);
+    /// Ends a member's backoff at 6.4 seconds: its failures may be those of the others, which need it when they return.
+    private static final int MEMBER_CRASHES_MAX = 7;
+    /// More than a quorum has with its history, and few enough to read for each failure.
+    private static final int MEMBER_TASKS_MAX = 256;
 
     private final View view;
     private final Turn turn;
@@ -100,11 +104,30 @@ final class Restarts {
         // The delay applies only after a failure. A task that lost its node has not failed.
         Instant start =
                 hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes)) : turn.now();
+        if (lost.status().state() == TaskState.FAILED && mayNeedQuorum(service)) {
+            start = startWithOthers(service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
+        }
         Task replacement = Tasks.inSlot(turn, service, slot.key(), TaskState.READY)
                 .startingAfter(start)
                 .restartedAt(history(service, lost), crashes);
         plan.put(replacement);
         plan.askAt(start);
+    }
+
+    private static boolean mayNeedQuorum(Service service) {
+        return service.spec().taskTemplate().containerSpec().stream()
+                .anyMatch(container -> container.namesSlots() && container.healthcheck().isPresent());
+    }
+
+    /// Members that fail without each other could take turns for ever, so one starts with the next that waits.
+    private Instant startWithOthers(Service service, Instant latest) {
+        return view.tasksOf(service.id()).stream()
+                .limit(MEMBER_TASKS_MAX)
+                .filter(task -> task.desiredState() == TaskState.READY && task.isAssigned() && !task.isEnded())
+                .map(this::startOf)
+                .filter(start -> start.isAfter(turn.now()) && start.isBefore(latest))
+                .min(Comparator.naturalOrder())
+                .orElse(latest);
     }
 
     /// The length of the slot's crash loop after a task is lost. A stable run or an update ends the loop.

@@ -1,0 +1,124 @@
+package io.panal.containers.lifecycle;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.Owner;
+import io.panal.core.agent.TaskRequests;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.model.ServiceExtensions.Hook;
+import io.panal.core.model.ServiceExtensions.Hooks;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Runs the hooks that run in a task's container: `post_start` and `pre_stop`.
+public final class ContainerHooks {
+    private static final System.Logger LOG = System.getLogger(ContainerHooks.class.getName());
+    /// Least time for a task to end by itself after its hooks have used up the grace period.
+    private static final Duration GRACE_MIN = Duration.ofSeconds(1);
+
+    private final Containers containers;
+
+    public ContainerHooks(Containers containers) {
+        this.containers = containers;
+    }
+
+    public static Hooks of(Container task) {
+        return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
+    }
+
+    public static ContainersException failed(String turn, Hook hook, int code, String said) {
+        return ContainersException.failed("%s command \"%s\" ended with exit code %d%s"
+                .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
+    }
+
+    /// Runs each `post_start` hook to its end in the task's container, as long as that runs.
+    ///
+    /// @throws ContainersException if one fails
+    public void afterStart(String id) throws IOException, InterruptedException {
+        Optional<Container> task = containers.find(id);
+        if (task.isPresent()) {
+            for (Hook hook : of(task.get()).postStart()) {
+                runInTask("post_start", id, hook);
+            }
+        }
+    }
+
+    private void runInTask(String turn, String id, Hook hook) throws IOException, InterruptedException {
+        Execution execution;
+        try {
+            execution = containers.exec(id, plan(hook));
+        } catch (ContainersException refused) {
+            if (isRunning(id)) {
+                throw refused;
+            }
+            return;
+        }
+        var said = new StringBuilder();
+        execution.forward((_, bytes) -> {
+            said.setLength(0);
+            said.append(new String(bytes, StandardCharsets.UTF_8));
+        });
+        int code = execution.await();
+        if (code != 0 && isRunning(id)) {
+            throw failed(turn, hook, code, said.toString().strip().replaceFirst("(?s)^.*\n", ""));
+        }
+    }
+
+    private boolean isRunning(String id) {
+        return containers.find(id).filter(now -> now.state().isRunning()).isPresent();
+    }
+
+    private static ExecPlan plan(Hook hook) {
+        return new ExecPlan(
+                hook.command(),
+                hook.environment(),
+                hook.user().isEmpty() ? Optional.empty() : Optional.of(hook.user()),
+                hook.workingDirectory().isEmpty() ? Optional.empty() : Optional.of(hook.workingDirectory()),
+                false,
+                false,
+                hook.privileged(),
+                Optional.empty());
+    }
+
+    /// Runs all `pre_stop` hooks in the task's container, for at most the grace period. The task is
+    /// stopped even if one fails.
+    ///
+    /// @return what is left of the grace period
+    public Duration beforeStop(String id, Duration grace) throws InterruptedException {
+        Optional<Container> task = containers.find(id).filter(now -> now.state().isRunning());
+        if (task.isEmpty() || of(task.get()).preStop().isEmpty()) {
+            return grace;
+        }
+        Deadline end = Deadline.after(grace);
+        Thread commands = Thread.ofVirtual().name("pre-stop-" + id).start(() -> prepareStop(id, of(task.get())));
+        if (!commands.join(grace)) {
+            LOG.log(WARNING, "pre_stop still runs after the task's stop grace period container=" + id);
+            commands.interrupt();
+        }
+        return end.left().compareTo(GRACE_MIN) < 0 ? GRACE_MIN : end.left();
+    }
+
+    private void prepareStop(String id, Hooks hooks) {
+        for (Hook hook : hooks.preStop()) {
+            try {
+                runInTask("pre_stop", id, hook);
+            } catch (IOException failed) {
+                LOG.log(WARNING, () -> "pre_stop failed container=%s reason=%s".formatted(id, failed.getMessage()));
+            } catch (InterruptedException _) {
+                return;
+            }
+        }
+    }
+}
