@@ -87,6 +87,33 @@ final class ApplicationRecipes {
         return new Recipe("wordpress", "wordpress", others, Recipes.INSTALLATION, steps, run);
     }
 
+    /// What `examples/apps/patroni/Dockerfile` builds as `etcd`. Docker Hub has no such image.
+    static Recipe etcd() {
+        List<String> others = new ArrayList<>(Recipes.BASE);
+        others.add("etcd-client");
+        Run run = new Run(List.of(), List.of("etcd"), Map.of("PATH", Recipes.PATH), List.of(), List.of(), "");
+        return new Recipe("etcd", "etcd-server", others, Recipes.INSTALLATION, Recipes.BASE_STEPS, run);
+    }
+
+    /// What the same file builds as `patroni`.
+    static Recipe patroni() {
+        List<PackageStep> steps = new ArrayList<>(Recipes.BASE_STEPS);
+        steps.addAll(List.of(
+                new PackageStep.Line("etc/passwd", "postgres:x:999:999::/var/lib/postgresql:/bin/bash"),
+                new PackageStep.Line("etc/group", "postgres:x:999:"),
+                new PackageStep.Directory("var/lib/postgresql", "rwxr-xr-x"),
+                new PackageStep.Owner("var/lib/postgresql", 999),
+                new PackageStep.Directory("run/postgresql", "trwxrwxrwx"),
+                new PackageStep.Remove("usr/lib/postgresql/*/lib/{llvmjit*,bitcode}"),
+                new PackageStep.Remove("usr/{share/perl,lib/*/perl,lib/*/libperl*,lib/*/libLLVM*,lib/*/libz3*}"),
+                new PackageStep.LinkAll("usr/local/bin", "usr/lib/postgresql/*/bin/*")));
+        List<String> others = new ArrayList<>(Recipes.BASE);
+        others.addAll(List.of("postgresql", "python3-etcd", "haproxy", "curl", "gunicorn"));
+        var environment = new TreeMap<>(Map.of("PATH", Recipes.PATH, "LANG", "C.UTF-8"));
+        Run run = new Run(List.of(), List.of("bash"), environment, List.of(), List.of(), "");
+        return new Recipe("patroni", "patroni", others, Recipes.INSTALLATION, steps, run);
+    }
+
     private static String lines(String format, String words) {
         return Stream.of(words.split(" "))
                 .map(word -> format.formatted(word) + "\n")

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,6 +23,9 @@ sealed interface PackageStep {
 
     /// Creates a symbolic link, and replaces a file or an empty directory.
     record Link(String at, String to) implements PackageStep {}
+
+    /// Creates in a directory a link to each file whose path matches a pattern.
+    record LinkAll(String at, String glob) implements PackageStep {}
 
     /// Removes files and directories.
     ///
@@ -70,6 +74,7 @@ sealed interface PackageStep {
         switch (this) {
             case Copy(String from, String to) -> copy(root.resolve(from), root.resolve(to));
             case Link(String at, String to) -> link(root.resolve(at), to);
+            case LinkAll(String at, String glob) -> linkAll(root, at, glob);
             case Remove(String glob) -> RootDirectory.remove(root, glob);
             case Directory(String at, String mode) -> directory(root.resolve(at), mode);
             case Owner(String at, int id) -> setOwner(root.resolve(at), id);
@@ -97,6 +102,15 @@ sealed interface PackageStep {
         Files.createDirectories(at.resolveSibling("."));
         Files.deleteIfExists(at);
         Files.createSymbolicLink(at, Path.of(to));
+    }
+
+    private static void linkAll(Path root, String at, String glob) throws IOException {
+        PathMatcher pattern = root.getFileSystem().getPathMatcher("glob:" + glob);
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.map(root::relativize).filter(pattern::matches).toList()) {
+                link(root.resolve(at + "/" + file.getFileName()), "/" + file);
+            }
+        }
     }
 
     private static void directory(Path at, String mode) throws IOException {

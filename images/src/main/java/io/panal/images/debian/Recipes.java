@@ -63,6 +63,8 @@ final class Recipes {
             case "library/eclipse-temurin" -> Optional.of(java(!tag.contains("jre")));
             case "library/mariadb" -> Optional.of(ApplicationRecipes.mariadb());
             case "library/wordpress" -> Optional.of(ApplicationRecipes.wordpress());
+            case "library/etcd" -> Optional.of(ApplicationRecipes.etcd());
+            case "library/patroni" -> Optional.of(ApplicationRecipes.patroni());
             default -> Optional.empty();
         };
     }
