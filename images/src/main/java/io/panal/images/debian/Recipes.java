@@ -64,6 +64,8 @@ final class Recipes {
             case "library/redis" -> Optional.of(ApplicationRecipes.redis());
             case "library/mariadb" -> Optional.of(ApplicationRecipes.mariadb());
             case "library/wordpress" -> Optional.of(ApplicationRecipes.wordpress());
+            case "library/etcd" -> Optional.of(ApplicationRecipes.etcd());
+            case "library/patroni" -> Optional.of(ApplicationRecipes.patroni());
             default -> Optional.empty();
         };
     }
