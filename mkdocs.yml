@@ -43,6 +43,8 @@ nav:
       - Data:
           - guides/database.md
           - guides/move-a-volume.md
+          - guides/galera.md
+          - guides/redis.md
           - guides/back-up-a-volume.md
       - Servers:
           - guides/add-a-server.md

@@ -8,7 +8,6 @@ services:
     hostname: "db-{{.Task.Slot}}"
     entrypoint: [bash, /member.sh]
     environment:
-      MEMBERS: db-1 db-2 db-3
       MARIADB_RANDOM_ROOT_PASSWORD: "yes"
       MARIADB_DATABASE: shop
       MARIADB_USER: shop
@@ -26,6 +25,8 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
+      #L labels:
+      #L   io.panal.max-unavailable: "1"
 
 volumes:
   data:

@@ -1,20 +1,18 @@
 #!/bin/bash
 # Joins the members that run. If none runs, one of them starts the cluster: at first db-1, and later the one that has stopped last.
-#
-# If all have ended at once, none knows that it has the newest rows, and all wait. Find that member with `mariadbd --wsrep-recover`,
-# and set `safe_to_bootstrap: 1` in its grastate.dat. Never start db-1 with an empty volume while the others are down.
+# docs/guides/galera.md says what to do if all have ended at once.
 set -eu
 trap 'exit 0' TERM
 data=/var/lib/mysql
 
 running_members() {
-    for member in $MEMBERS; do
+    for member in $(getent hosts all-tasks.db | cut -d ' ' -f 1); do
         ! timeout 2 bash -c ": </dev/tcp/$member/3306" 2>/dev/null || echo "$member"
     done | paste -s -d ,
 }
 
 may_start_cluster() {
-    grep -qs '^safe_to_bootstrap: 1' "$data/grastate.dat" || { [ "$HOSTNAME" = "${MEMBERS%% *}" ] && [ ! -d "$data/mysql" ]; }
+    grep -qs '^safe_to_bootstrap: 1' "$data/grastate.dat" || { [ "$HOSTNAME" = db-1 ] && [ ! -d "$data/mysql" ]; }
 }
 
 until others=$(running_members); [ -n "$others" ] || may_start_cluster; do

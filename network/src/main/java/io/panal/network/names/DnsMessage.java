@@ -87,13 +87,6 @@ public final class DnsMessage {
         return name;
     }
 
-    /// The name without a domain at its end; empty if it is not in that domain.
-    Optional<String> nameBefore(String domain) {
-        String suffix = "." + domain.toLowerCase(Locale.ROOT);
-        String full = domain.endsWith(".") ? name + "." : name;
-        return full.endsWith(suffix) ? Optional.of(full.substring(0, full.length() - suffix.length())) : Optional.empty();
-    }
-
     boolean asksFor(InetAddress address) {
         return type == (address.getAddress().length == 4 ? TYPE_A : TYPE_AAAA);
     }

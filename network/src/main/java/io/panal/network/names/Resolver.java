@@ -82,7 +82,6 @@ public final class Resolver implements Closeable {
     /// @param outside whether the task has access to the outside. Without it, the host's servers are not
     ///     asked
     /// @param stack see [TaskNetwork.Names]
-    /// @param search the domains that the task appends to names
     public record Client(
             Sockets sockets,
             List<String> networkIds,
@@ -91,26 +90,28 @@ public final class Resolver implements Closeable {
             List<UpstreamServers.Server> servers,
             boolean outside,
             Optional<String> stack,
-            List<String> search) {
+            SearchDomains search) {
         /// The response for a name that has no address, if no other server may have one for it.
         private Optional<ByteBuffer> denial(DnsMessage query, NameTable table) {
             if (!table.hasAll(networkIds)) {
                 return Optional.empty();
             }
             if (table.isReserved(query.name(), networkIds, stack)) {
+                search.denied(query.name());
                 return Optional.of(query.noSuchName());
             }
-            // A client appends its search domains only after it has got no address. Otherwise it means a host outside.
-            for (String domain : search) {
-                Optional<String> bare = query.nameBefore(domain).filter(name -> table.isOfTasks(name, networkIds, stack));
-                if (bare.isPresent()) {
-                    List<InetAddress> found = table.addresses(bare.get(), networkIds, stack).orElse(List.of());
-                    if (found.stream().noneMatch(query::asksFor)) {
-                        return Optional.of(found.isEmpty() ? query.noSuchName() : query.response(List.of(), true));
-                    }
-                }
+            Optional<String> bare = search.without(query.name()).filter(name -> table.isOfTasks(name, networkIds, stack)).findFirst();
+            if (bare.isEmpty()) {
+                return Optional.empty();
             }
-            return Optional.empty();
+            // A client appends a domain only after it has got no address. Otherwise it means a host outside.
+            List<InetAddress> found = table.addresses(bare.get(), networkIds, stack).orElse(List.of());
+            if (found.isEmpty()) {
+                return Optional.of(query.noSuchName());
+            }
+            return search.wasJustDenied(bare.get()) || found.stream().noneMatch(query::asksFor)
+                    ? Optional.of(query.response(List.of(), true))
+                    : Optional.empty();
         }
 
         /// The task's own addresses, if the name leads to them now.
@@ -175,8 +176,8 @@ public final class Resolver implements Closeable {
     }
 
     /// The search domains of a task that has asked for these.
-    public List<String> searchDomains(List<String> requested) {
-        return requested.isEmpty() ? upstream.values("search") : requested;
+    public SearchDomains searchDomains(List<String> requested) {
+        return new SearchDomains(requested.isEmpty() ? upstream.values("search") : requested);
     }
 
     public UpstreamWatch watch() {

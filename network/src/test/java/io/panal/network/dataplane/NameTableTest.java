@@ -175,4 +175,13 @@ class NameTableTest {
         assertThat(names.addresses("db", ON_IT, previous.stack())).isPresent();
         assertThat(names.addresses("db", ON_IT, present.stack())).isEmpty();
     }
+
+    @ParameterizedTest(name = "stack {0} asks for {1}")
+    @CsvSource({"shop, db-1, true", "shop, db-1.six, true", "shop, db, true", "shop, example.test, false", "blog, db-1, false", "blog, db, false"})
+    void aServiceWithoutTasksReservesNamesOnlyInItsStack(String stack, String name, boolean isReserved) {
+        var stopped = new OverlayNetwork.Service("shop_db", List.of("db", "example.test"), List.of(), List.of(), Optional.of(new NameScope("shop", false)), List.of("db-1"));
+        NameTable names = NameTable.EMPTY.next(List.of(overlay(List.of(stopped))), List.of(), List.of());
+
+        assertThat(names.isReserved(name, ON_IT, Optional.of(stack))).isEqualTo(isReserved);
+    }
 }

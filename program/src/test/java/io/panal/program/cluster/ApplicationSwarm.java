@@ -57,6 +57,17 @@ record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoClos
                 .toList();
     }
 
+    /// Gives each machine a search domain, and a DNS server that only writes its queries to `/run/queries`.
+    void silenceNameServers() {
+        MACHINES.forEach(machine -> place.inside(machine, """
+                setsid python3 -uc 'import socket
+                server = socket.socket(type=socket.SOCK_DGRAM)
+                server.bind(("127.0.0.9", 53))
+                while True: print(server.recv(512)[12:])' >>/run/queries 2>&1 </dev/null &
+                printf 'nameserver 127.0.0.9\\nsearch corp.test\\n' >/etc/resolv.conf
+                """).must());
+    }
+
     void restartEachDaemon() {
         String daemon = "-f '^[^ ]*java .*Main daemon'";
         for (String machine : MACHINES) {

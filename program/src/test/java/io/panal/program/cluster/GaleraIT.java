@@ -3,7 +3,9 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -93,9 +95,37 @@ class GaleraIT {
 
     @Test
     @Order(4)
+    void twoMembersGoOnAfterAPowerCutAndTheThirdReturns() {
+        client.during("a power cut", () -> {
+            swarm.place().machine("kill", "three").must();
+            awaitMembers(2);
+        });
+        swarm.place().machine("start", "three").must();
+        awaitMembers(3);
+    }
+
+    @Test
+    @Order(5)
     void itReturnsAfterARebootOfEverything() {
         client.during("a reboot", swarm::rebootEverything);
         awaitMembers(3);
         swarm.awaitNoProblem();
+    }
+
+    @Test
+    @Order(6)
+    void theGuidesCommandsStartItAfterAPowerCutOfEverything() throws IOException {
+        String[] blocks = Files.readString(Guide.page("guides/galera.md")).split("## Start again", 2)[1].split("```(bash)?", -1);
+        client.during("a power cut of all", () -> {
+            swarm.place().machine("kill", "one", "two", "three").must();
+            swarm.place().machine("start", "one", "two", "three").must();
+            var byPosition = new TreeMap<Long, String>();
+            for (String machine : ApplicationSwarm.MACHINES) {
+                String line = Eventually.holds("a position", () -> swarm.place().inside(machine, blocks[1]), Ran::isWell).must();
+                byPosition.put(Long.valueOf(line.substring(line.lastIndexOf(':') + 1)), machine);
+            }
+            swarm.place().inside(byPosition.lastEntry().getValue(), blocks[3]).must();
+        });
+        awaitMembers(3);
     }
 }

@@ -1,0 +1,39 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.Report;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MemberRestartsTest {
+    private final FakeCluster cluster = FakeCluster.of(2);
+
+    @Test
+    void membersThatFailInTurnStartTogetherAndSoon() {
+        Id<Service> id = cluster.create(Codec.JSON.read("""
+                {"Name": "db", "Mode": {"Replicated": {"Replicas": 2}}, "TaskTemplate": {"ContainerSpec":
+                  {"Image": "db", "Hostname": "db-{{.Task.Slot}}", "Healthcheck": {"Test": ["CMD", "quorum"]}}}}
+                """.getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
+        cluster.settle();
+
+        for (int round = 0; round < 12; round++) {
+            for (Task task : cluster.running(id)) {
+                FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
+                node.crashTask(task.id(), cluster.now);
+                cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+                cluster.advance(Duration.ofSeconds(2));
+            }
+            assertThat(cluster.running(id)).isEmpty();
+            assertThat(cluster.live(id).stream().map(task -> task.pace().startAfter()).distinct()).hasSize(1);
+            assertThat(cluster.advance(Duration.ofSeconds(3)).running(id)).hasSize(2);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// What the members of a cluster need to find each other, with the stock client. The hosts' DNS server never answers.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class MemberNamesIT {
+    private ApplicationSwarm swarm;
+
+    @BeforeAll
+    void make() throws IOException {
+        swarm = ApplicationSwarm.make("library/etcd", "library/redis:7");
+        swarm.silenceNameServers();
+        shell("docker network create -d overlay --attachable --subnet 10.9.0.0/24 back");
+        shell("docker run -d --name witness --network back redis:7");
+    }
+
+    @AfterAll
+    void clear() {
+        swarm.close();
+    }
+
+    private String shell(String script) {
+        return swarm.place().inside("one", script).must();
+    }
+
+    private List<String> lookUp(String names) {
+        return shell("docker exec witness getent hosts %s || true".formatted(names)).lines().toList();
+    }
+
+    @Test
+    @Order(1)
+    void allTasksHaveANameAndNoSlotsNameGoesUpstream() {
+        shell("""
+                docker service create -d --name www --network name=back,alias=site --endpoint-mode dnsrr --replicas 3 \
+                  --hostname 'db-{{.Task.Slot}}' --health-cmd 'hostname | grep 1' --health-start-period 1h redis:7""");
+        Eventually.asserted(() -> {
+            assertThat(lookUp("tasks.www")).hasSize(1);
+            assertThat(lookUp("all-tasks.www all-tasks.site all-tasks.www.back")).hasSize(9);
+        });
+        assertThat(lookUp("db-1 db-2 db-3.back")).hasSize(3);
+
+        shell(": >/run/queries; docker service scale -d www=0");
+        Eventually.asserted(() -> assertThat(lookUp("all-tasks.www")).isEmpty());
+        assertThat(lookUp("db-1 DB-2.back db-3.corp.test www.1.%s 10.9.0.200".formatted("x".repeat(25)))).isEmpty();
+        assertThat(shell("cat /run/queries")).doesNotContainIgnoringCase("db-", "tasks", "xxx", "arpa");
+
+        shell("for name in www.corp.test db-1.other.test db-77; do docker exec -d witness getent hosts $name; done");
+        Eventually.asserted(() -> assertThat(shell("cat /run/queries")).contains("'\\x03www\\x04corp", "other", "db-77"));
+    }
+
+    /// The hook lets the witness send a key to its task, by the slot's name.
+    @Test
+    @Order(2)
+    void aTaskIsReachableDuringItsHookWhateverStopsIt() {
+        shell("""
+                docker service create -q --name giver --network back --hostname 'giver-{{.Task.Slot}}' \
+                  --constraint node.role==worker --label 'io.panal.pre-stop=redis-cli -h witness set key 1 &&
+                    redis-cli -h witness migrate $(hostname) 6379 key 0 3000 | grep OK &&
+                    redis-cli -h witness incr hooks' redis:7""");
+        shell("docker service update -q --force giver");
+        String drained = awaitHooks(1);
+        shell("docker node update --availability drain " + drained);
+        String stopped = awaitHooks(2);
+        shell("docker node update --availability active " + drained);
+        swarm.place().machine("stop", stopped).must();
+        assertThat(awaitHooks(3)).isEqualTo(drained);
+        swarm.place().machine("start", stopped).must();
+        shell("docker service scale -d giver=0");
+        Eventually.is("hooks", "4", this::hooks);
+    }
+
+    private String hooks() {
+        return shell("docker exec witness redis-cli get hooks");
+    }
+
+    /// @return the node of the next task
+    private String awaitHooks(int count) {
+        Eventually.is("hooks", Integer.toString(count), this::hooks);
+        return Eventually.holds("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1).getFirst();
+    }
+
+    /// The check has no start period, so a member without a majority is killed again and again.
+    @Test
+    @Order(3)
+    void etcdFormsAndReturnsWithACheckThatNeedsItsQuorum() {
+        shell("""
+                member='etcd-{{.Task.Slot}}'
+                docker service create -d --name etcd --network back --hostname $member --replicas 3 \
+                  --replicas-max-per-node 1 --mount src=$member,dst=/data -e ETCD_NAME=$member \
+                  -e ETCD_INITIAL_ADVERTISE_PEER_URLS=http://$member:2380 --stop-grace-period 2s \
+                  --health-cmd 'etcdctl --command-timeout 1s endpoint health' --health-interval 1s \
+                  etcd etcd --data-dir /data/etcd --listen-peer-urls http://0.0.0.0:2380 \
+                  --initial-cluster etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380,etcd-3=http://etcd-3:2380""");
+        String etcdctl = "docker exec $(docker ps -qf name=etcd) etcdctl ";
+        Eventually.asserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
+        shell(etcdctl + "put row kept");
+
+        swarm.place().machine("kill", "two", "three").must();
+        Eventually.asserted(() -> assertThat(swarm.panal("service ps --no-trunc -f node=one etcd").lines())
+                .filteredOn(line -> line.contains("unhealthy"))
+                .hasSizeGreaterThan(1));
+        swarm.place().machine("start", "two").must();
+        Eventually.asserted(() -> assertThat(shell(etcdctl + "get row")).contains("kept"));
+        swarm.place().machine("start", "three").must();
+        Eventually.asserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
+    }
+}

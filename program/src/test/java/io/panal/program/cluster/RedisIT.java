@@ -1,0 +1,128 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// `examples/apps/redis`, while a client adds rows where Sentinel sends it. The hosts' DNS server never answers.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RedisIT {
+    private static final String PRIMARY = "redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name main | head -1";
+
+    private ApplicationSwarm swarm;
+    private CountingClient client;
+    /// Only a fault may lose a row that no replica has confirmed.
+    private volatile int confirmations;
+
+    @BeforeAll
+    void deploy() throws IOException {
+        swarm = ApplicationSwarm.make("library/redis:7");
+        swarm.silenceNameServers();
+        swarm.secret("redis_password", "secret");
+        swarm.deploy("redis", "redis", Map.of());
+        swarm.place()
+                .docker("one", "run -d --restart always --stop-signal KILL --network redis_default redis:7 sleep 99999".split(" "))
+                .must();
+        client = new CountingClient(
+                this::write,
+                () -> inClient("redis-cli -h $(%s) smembers rows".formatted(PRIMARY)).out().lines().toList());
+    }
+
+    private Ran write(int row) {
+        return inClient("""
+                said=$({ echo sadd rows %d; echo wait %d 1000; } | redis-cli -h $(%s) | xargs)
+                echo $said; [[ $said = "1 "[%2$d-2] ]]""".formatted(row, confirmations, PRIMARY));
+    }
+
+    private Ran inClient(String script) {
+        return swarm.place()
+                .inside("one", "REDISCLI_AUTH=secret timeout 5 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script));
+    }
+
+    private String nodeOfPrimary() {
+        String slot = inClient(PRIMARY).must().replace("redis-", "");
+        return swarm.panal("service ps -f desired-state=running -f name=redis_server.%s --format {{.Node}} redis_server".formatted(slot));
+    }
+
+    private void awaitMembers(int count) {
+        Eventually.asserted(() -> {
+            assertThat(swarm.nodesOf("redis_server")).hasSize(count);
+            assertThat(swarm.nodesOf("redis_sentinel")).hasSize(count);
+            assertThat(inClient("redis-cli -h $(%s) info replication".formatted(PRIMARY)).out())
+                    .contains("role:master", "connected_slaves:" + (count - 1));
+        });
+    }
+
+    private String log() {
+        return swarm.place().panal("one", "service", "logs", "redis_sentinel").said();
+    }
+
+    private void drainPrimary() {
+        String node = nodeOfPrimary();
+        swarm.panal("node update --availability drain " + node);
+        awaitMembers(2);
+        swarm.panal("node update --availability active " + node);
+        awaitMembers(3);
+        assertThat(nodeOfPrimary()).isNotEqualTo(node);
+    }
+
+    @AfterAll
+    void clear() throws InterruptedException {
+        try (var _ = swarm;
+                var _ = client) {
+            System.out.println(swarm.place().panal("one", "stack", "ps", "--no-trunc", "redis").said() + log());
+        }
+    }
+
+    @Test
+    @Order(1)
+    void anUpdateHandsThePrimarysRoleOver() {
+        awaitMembers(3);
+        client.during("an update", () -> swarm.panal("service update -q --force redis_server"));
+        awaitMembers(3);
+        assertThat(log()).contains("+switch-master").doesNotContain("+odown");
+    }
+
+    @Test
+    @Order(2)
+    void aDrainHandsItOver() {
+        client.during("a drain", this::drainPrimary);
+        assertThat(log()).doesNotContain("+odown");
+    }
+
+    @Test
+    @Order(3)
+    void sentinelReplacesAPrimaryThatLosesItsPower() {
+        confirmations = 1;
+        // That machine has the client and the only manager.
+        if (nodeOfPrimary().equals("one")) {
+            drainPrimary();
+        }
+        String node = nodeOfPrimary();
+        client.during("a power cut", () -> {
+            swarm.place().machine("kill", node).must();
+            awaitMembers(2);
+        });
+        assertThat(swarm.place().inside("one", "cat /run/queries").must()).doesNotContain("redis-", "sentinel-");
+        swarm.place().machine("start", node).must();
+        awaitMembers(3);
+    }
+
+    @Test
+    @Order(4)
+    void itReturnsAfterARebootOfEverything() {
+        client.during("a reboot", swarm::rebootEverything);
+        awaitMembers(3);
+        swarm.awaitNoProblem();
+    }
+}
