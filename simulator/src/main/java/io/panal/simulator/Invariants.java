@@ -49,6 +49,7 @@ final class Invariants {
             }
         }
         touched.forEach(service -> noSlotIsFilledTwice(service, after));
+        BudgetInvariant.check(before, batch, after);
         noAddressIsGivenTwice(after);
         noPortIsGivenTwice(after);
         everyLeaseHasALivingOwner(after);

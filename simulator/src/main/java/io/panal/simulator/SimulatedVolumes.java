@@ -232,7 +232,8 @@ final class SimulatedVolumes {
                 .map(VolumeOrder.Backup::run)
                 .or(() -> order.check().map(VolumeOrder.Check::run))
                 .orElse("");
-        if (!run.isEmpty() && jobs.putIfAbsent(name + run, Optional.empty()) == null) {
+        boolean waits = order.backup().filter(VolumeOrder.Backup::awaitsBudget).isPresent();
+        if (!run.isEmpty() && !waits && jobs.putIfAbsent(name + run, Optional.empty()) == null) {
             later(
                     world.between(300, 3000).multipliedBy(machine.slowness()),
                     () -> invariants

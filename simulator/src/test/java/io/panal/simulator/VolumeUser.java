@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A user of a simulated swarm who runs services with volumes.
 record VolumeUser(SimulatedSwarm swarm) {
@@ -49,6 +50,22 @@ record VolumeUser(SimulatedSwarm swarm) {
                  "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
                 """.formatted(name, replicas, image, Codec.JSON.tree(all), more.isEmpty() ? "" : "," + more);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
+    }
+
+    /// Gives a spec a disruption budget, and three seconds of monitoring. Without replicas it becomes global.
+    static ServiceSpec withBudget(ServiceSpec spec, int limit, String order, int parallelism) {
+        var tree = (ObjectNode) Codec.JSON.tree(spec);
+        tree.remove("EndpointSpec");
+        tree.putObject("Labels").put("io.panal.max-unavailable", Integer.toString(limit));
+        tree.putObject("UpdateConfig")
+                .put("Order", order)
+                .put("Parallelism", parallelism)
+                .put("FailureAction", "rollback")
+                .put("Monitor", 3_000_000_000L);
+        if (spec.replicas() == 0) {
+            tree.putObject("Mode").putObject("Global");
+        }
+        return Codec.JSON.read(tree.toString().getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
     /// Creates the service, or updates it.

@@ -72,11 +72,11 @@ class ReferencePagesTest {
                 ```
                 """
                 + labels("Routes", LabelPlace.SERVICE, "https.*")
-                + labels("Updates", LabelPlace.SERVICE, "update.*")
+                + labels("Updates", LabelPlace.SERVICE, "update.*|max-unavailable")
                 + labels("Scaling", LabelPlace.SERVICE, "scale.*")
                 + labels("Volumes", LabelPlace.VOLUME, "(?!backup).*")
                 + labels("Backups", LabelPlace.VOLUME, "backup.*")
-                + labels("Start order, hooks, schedules and hosts", LabelPlace.SERVICE, "(?!https|scale|update).*")
+                + labels("Start order, hooks, schedules and hosts", LabelPlace.SERVICE, "(?!https|scale|update|max-unavailable).*")
                 + labels("The swarm", LabelPlace.SWARM, ".*")
                 + labels("Secrets", LabelPlace.SECRET, ".*")
                 + labels("Configs", LabelPlace.CONFIG, ".*");

@@ -128,7 +128,7 @@ final class NodeRebalance implements Subcommand.Action {
             case "moved" -> "runs on " + move.text("To");
             case "failed" -> "did not start on " + move.text("To") + reason;
             case "stayed" -> "stays on " + move.text("From");
-            default -> "";
+            default -> move.has("WaitsFor") ? "waits for " + move.text("WaitsFor") : "";
         };
     }
 

@@ -8,8 +8,12 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
+import io.panal.core.model.Label;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 
 /// `node update`.
 final class NodeUpdate implements Subcommand.Action {
@@ -51,6 +55,12 @@ final class NodeUpdate implements Subcommand.Action {
         }
         send(session.engine(), node);
         session.out().println(reference);
+        if (arguments.text("availability").equals("drain")) {
+            var filters = Map.of("label", List.of(Label.MAX_UNAVAILABLE.key()));
+            session.engine().list(RequestPath.of(Operation.SERVICE_LIST).filters(filters)).stream()
+                    .flatMap(service -> service.texts("Waits").stream())
+                    .forEach(wait -> session.err().println(Text.capital(wait) + "."));
+        }
         return 0;
     }
 

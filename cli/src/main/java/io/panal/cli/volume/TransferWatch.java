@@ -110,6 +110,10 @@ final class TransferWatch {
 
     private void show(JsonObject volume) {
         String volumeName = volume.text("Name");
+        if (volume.has("WaitsFor")) {
+            tell(volumeName, "waiting for " + volume.text("WaitsFor"));
+            return;
+        }
         long total = volume.number("Transfer.TotalBytes");
         long done = volume.number("Transfer.DoneBytes");
         String step = switch (volume.text("Transfer.Phase")) {

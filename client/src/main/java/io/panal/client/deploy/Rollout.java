@@ -258,19 +258,21 @@ public final class Rollout {
     }
 
     private void show(Seen seen) {
-        seen.standings().forEach(this::show);
+        seen.standings().forEach((name, standing) ->
+                show(name, standing, seen.services().getOrDefault(name, JsonObject.empty()).texts("Waits")));
         if (seen.services().size() > MOST_LINES) {
             line(stack, seen.running() + " of " + seen.desired() + " tasks run", true);
         }
     }
 
-    private void show(String name, ProgressState standing) {
+    private void show(String name, ProgressState standing, List<String> waits) {
         String error = standing.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
                 .flatMap(List::stream)
                 .filter(Reasons::hasFailed)
                 .map(task -> task.text("Status.Err"))
                 .findFirst()
+                .or(() -> waits.stream().findFirst())
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");
         String text = standing.running() + " of " + standing.desired() + " tasks run" + error;

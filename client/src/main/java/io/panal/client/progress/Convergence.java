@@ -26,6 +26,7 @@ public final class Convergence {
     private boolean rollback;
     private Duration monitor = MONITOR_PERIOD;
     private String lastWord = "";
+    private String waits = "";
 
     private Convergence(ClientSession session, Display display, String service) throws CommandFailure {
         this.session = session;
@@ -60,6 +61,11 @@ public final class Convergence {
             progress = current;
         }
         update(found.tree("UpdateStatus"));
+        String held = String.join("; ", found.texts("Waits"));
+        if (!held.equals(waits)) {
+            waits = held;
+            display.line("members", held.isEmpty() ? "nothing waits" : held);
+        }
         Duration since = convergedAt;
         if (converged && since != null && session.elapsed().compareTo(since.plus(monitor)) >= 0) {
             display.line("verify", "Service " + service + " converged");

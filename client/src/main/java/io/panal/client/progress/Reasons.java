@@ -38,7 +38,8 @@ public final class Reasons {
             lines.add(name + ": " + standing.failure());
         }
         boolean isUpdating = service.text("UpdateStatus.State").equals("updating");
-        if (isUpdating) {
+        service.texts("Waits").forEach(wait -> lines.add(name + ": " + wait));
+        if (isUpdating && !service.has("Waits")) {
             lines.add(name + ": " + service.text("UpdateStatus.Message"));
         }
         boolean homeless = !isUpdating
@@ -68,9 +69,9 @@ public final class Reasons {
                 .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
     }
 
-    /// A task that was killed after its grace period has an error too, but explains nothing.
+    /// A task that was killed after its grace period has an error too, and so has one that waits to be stopped.
     public static boolean hasFailed(JsonObject task) {
-        return !task.text("Status.Err").isEmpty() && !task.text("Status.State").equals("shutdown");
+        return !task.text("Status.Err").isEmpty() && !List.of("shutdown", "running").contains(task.text("Status.State"));
     }
 
     /// The end of a task's name; empty for a job's first task while it has no node.

@@ -315,7 +315,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             }
             case RUNNING -> task.told(now, TaskState.RUNNING, "started", "", 0);
             case WARMING -> task.toldProcess(now);
-            case UNHEALTHY -> stopped(id, task, order, LocalTask.Phase.CONDEMNED);
+            case UNHEALTHY -> stopped(id, task.toldUnhealthy(), order, LocalTask.Phase.CONDEMNED);
             case PREPARING, STARTING, STOPPING, CONDEMNED, ENDED, REMOVING -> task;
         };
     }

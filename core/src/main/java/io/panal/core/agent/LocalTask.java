@@ -130,6 +130,14 @@ record LocalTask(
                 .told(now, TaskState.STARTING, "starting", "", 0);
     }
 
+    /// A program that hangs uses its whole grace period, and must not count as ready meanwhile.
+    LocalTask toldUnhealthy() {
+        Optional<TaskStatus> told = status.map(last -> last.state() == TaskState.RUNNING
+                ? last.because(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
+                : last);
+        return new LocalTask(order, phase, containerId, pid, ports, facts, told, checkOutput);
+    }
+
     /// Says why a task is still starting. It is no error, at which clients would give up, and keeps its time.
     LocalTask toldFailedCheck(String output) {
         // A report's message is short, and programs print their errors last.

@@ -60,13 +60,15 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param keep the numbers of backups to keep, as in [io.panal.core.model.VolumeSettings]
     /// @param plausibleBytes if a volume has shrunk from this size, the run deletes no snapshot of any volume
     /// @param tags see [io.panal.core.volume.SecretTags]
+    /// @param awaitsBudget whether the tasks must not be paused at present; may change while the backup runs
     public record Backup(
             String run,
             String repository,
             String author,
             Map<String, Integer> keep,
             long plausibleBytes,
-            List<String> tags) {
+            List<String> tags,
+            boolean awaitsBudget) {
         public Backup {
             tags = List.copyOf(tags);
         }

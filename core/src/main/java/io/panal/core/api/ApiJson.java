@@ -1,6 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -49,7 +50,7 @@ public final class ApiJson {
     }
 
     /// @param defaults whether to replace missing values by their defaults
-    static ObjectNode service(Service service, boolean defaults) {
+    static ObjectNode service(View view, Service service, boolean defaults) {
         ObjectNode node = base(service);
         node.set("Spec", defaults ? SpecTrees.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
         service.previousSpec().ifPresent(spec -> node.set("PreviousSpec", Codec.JSON.tree(spec)));
@@ -63,6 +64,12 @@ public final class ApiJson {
         node.set("Endpoint", endpoint);
         service.deployment().flatMap(Deployment::author).ifPresent(author -> node.put("UpdatedBy", author.name()));
         service.updateStatus().ifPresent(status -> node.set("UpdateStatus", without("IsHeld", status)));
+        for (BudgetWaits.Wait wait : BudgetWaits.of(service, view)) {
+            node.withArrayProperty("Waits").add(wait.sentence());
+            if (wait.work() == BudgetWaits.Work.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
+                status.put("Message", service.updateStatus().orElseThrow().message() + "; " + wait.sentence());
+            }
+        }
         if (service.isStopped()) {
             node.put("Stopped", true);
         }
@@ -148,6 +155,16 @@ public final class ApiJson {
         return task(view, task, new LinkedHashMap<>());
     }
 
+    /// Why tasks still run on a drained node, by their ids. The stock client shows only a task's error.
+    private static ObjectNode waitingTasks(View view, Id<Service> service) {
+        ObjectNode node = JSON.objectNode();
+        view.services().find(service).stream()
+                .flatMap(found -> BudgetWaits.of(found, view).stream())
+                .filter(wait -> wait.work() == BudgetWaits.Work.DRAIN)
+                .forEach(wait -> node.put(wait.task().id().value(), "waits for " + wait.awaited().phrase()));
+        return node;
+    }
+
     /// Converts the common parts of a service's tasks only once, because clients ask often.
     static Stream<ObjectNode> tasks(View view, Stream<Task> tasks) {
         Map<Id<?>, ObjectNode> shared = new LinkedHashMap<>();
@@ -168,6 +185,11 @@ public final class ApiJson {
         task.nodeId().ifPresent(id -> node.put("NodeID", id.value()));
         node.set("Status", without("Reason", task.status().withPull(Optional.empty())));
         omitNoPorts(node.path("Status"));
+        JsonNode wait = shared.computeIfAbsent(task.serviceId(), _ -> waitingTasks(view, task.serviceId()))
+                .path(task.id().value());
+        if (!wait.isMissingNode() && node.path("Status") instanceof ObjectNode status) {
+            status.set("Err", wait);
+        }
         if (node.path("Status").path("ContainerStatus") instanceof ObjectNode container) {
             container.remove("ImageDigest");
             container.remove("HasLocalData");

@@ -3,6 +3,7 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -72,6 +73,7 @@ final class PinnedVolumeCalls {
         node.set("Services", names(view.servicesMounting(volume.name())));
         node.set("PinnedServices", names(VolumeClaims.users(volume.name(), view)));
         addTasks(node.putArray("Tasks"), volume, view);
+        BudgetWaits.of(volume, view).ifPresent(member -> node.put("WaitsFor", member));
         volume.transfer()
                 .ifPresent(transfer -> node.putObject("Transfer")
                         .put("ID", transfer.id())

@@ -2,6 +2,7 @@ package io.panal.core.api;
 
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -77,12 +78,16 @@ final class RebalanceCalls {
                 .put("UnderWay", rebalance.isUnderWay())
                 .put("Message", rebalance.message());
         ArrayNode moves = node.putArray("Moves");
+        List<BudgetWaits.Wait> waits = BudgetWaits.of(service, view);
         for (Rebalance.Move move : rebalance.moves()) {
             Optional<Task> fresh = view.tasksIn(service.id(), move.slot(), "").stream()
                     .filter(rebalance::isLater)
                     .max(Comparator.comparing(task -> task.meta().createdAt()));
             String state = fresh.map(task -> state(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
             ObjectNode told = move(service, move, view).put("State", state);
+            waits.stream()
+                    .filter(wait -> wait.task().id().equals(move.task()))
+                    .forEach(wait -> told.put("WaitsFor", wait.awaited().phrase()));
             fresh.flatMap(Task::nodeId).ifPresent(actual -> told.put("To", hostname(actual, view)));
             moves.add(told.put("Err", fresh.map(task -> task.status().err()).orElse("")));
         }

@@ -37,7 +37,7 @@ final class ServiceCalls {
         return new ApiResult.Listed(ask.view().services().all().stream()
                 .filter(service -> ask.sees(service) && fits(service, filters))
                 .map(service -> {
-                    ObjectNode node = ApiJson.service(service, defaults);
+                    ObjectNode node = ApiJson.service(ask.view(), service, defaults);
                     if (status) {
                         node.set("ServiceStatus", ApiJson.serviceStatus(ask.view(), service));
                     }
@@ -62,7 +62,7 @@ final class ServiceCalls {
 
     static Answered inspect(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
-        return Answered.json(200, ApiJson.service(service, ask.query().isSet("insertDefaults")));
+        return Answered.json(200, ApiJson.service(ask.view(), service, ask.query().isSet("insertDefaults")));
     }
 
     /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.

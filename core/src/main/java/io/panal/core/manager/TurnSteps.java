@@ -9,6 +9,8 @@ import io.panal.core.manager.orchestrator.Dependencies;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Services;
 import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
@@ -43,6 +45,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Runs the steps of a turn in their order. Each step sees the changes of the earlier ones.
@@ -69,6 +72,7 @@ final class TurnSteps {
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.worksForAll();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
+        wakeMembers(turn, agenda);
         Allocator allocator = new Allocator(turn);
         allocator.networks();
         NetworkKeys.reconcile(turn, secrets);
@@ -90,6 +94,7 @@ final class TurnSteps {
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
         }
         memory.verdicts().reconcile(turn, asked);
+        volumes.admitBackups(turn);
         volumes.pinRunning(turn, dispatcher.unclaimed());
         Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
         turn.retry(retried);
@@ -116,6 +121,20 @@ final class TurnSteps {
             }
         }
         return dispatcher.overdueAt(allocated);
+    }
+
+    /// A node that takes tasks again lets members move apart.
+    private static void wakeMembers(Turn turn, Agenda agenda) {
+        Predicate<Node> isOpen = node -> Filters.takesTasks(node) && !node.isImpaired();
+        boolean hasReturned = turn.draft().changes().stream()
+                .anyMatch(change -> change instanceof Change.Put(Node node)
+                        && isOpen.test(node)
+                        && turn.draft().base().nodes().find(node.id()).filter(isOpen).isEmpty());
+        if (hasReturned) {
+            turn.view().services().all().stream()
+                    .filter(service -> service.spec().maxUnavailable().isPresent())
+                    .forEach(service -> agenda.askAgain(service.id(), DisruptionBudget.retryAt(turn)));
+        }
     }
 
     /// Changes made by this turn do not wake their service again. They are examined when something else wakes it.
@@ -152,7 +171,7 @@ final class TurnSteps {
                 Optional<Volume> previous = before.volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
                 if (previous.filter(old ->
-                                old.owner().equals(volume.owner()) && phase(old).equals(phase(volume)))
+                                old.owner().equals(volume.owner()) && phase(old).equals(phase(volume)) && old.mayPause() == volume.mayPause())
                         .isEmpty()) {
                     previous.ifPresent(old -> wake(old, after, agenda));
                     wake(volume, after, agenda);

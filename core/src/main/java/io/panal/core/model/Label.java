@@ -94,6 +94,12 @@ public interface Label {
     Setting<Double> UPDATE_MAX_5XX =
             label("update.max-5xx", ValueType.SHARE, DEPLOYER, SERVICE).visible();
 
+    /// A [disruption budget](services.md#members-of-a-cluster): no update, rollback, drain, move, rebalance or
+    /// pause for a backup takes a ready task away while this many are missing. The leader also keeps the tasks
+    /// on different nodes.
+    Setting<Integer> MAX_UNAVAILABLE =
+            label("max-unavailable", LIMIT, DEPLOYER, SERVICE).visible();
+
     /// The most tasks. Every service that scales needs this label.
     Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
     /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while

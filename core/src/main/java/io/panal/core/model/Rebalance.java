@@ -3,7 +3,7 @@ package io.panal.core.model;
 import java.time.Instant;
 import java.util.List;
 
-/// Moves of a service's tasks to other nodes, which `panal node rebalance` has asked for.
+/// Moves of a service's tasks to other nodes, for `panal node rebalance` or to keep members apart.
 ///
 /// It is written only at its start and its end. The tasks created since its start show its progress.
 ///

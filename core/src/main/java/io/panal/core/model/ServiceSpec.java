@@ -55,6 +55,13 @@ public record ServiceSpec(
         return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
     }
 
+    /// The disruption budget; a job has none.
+    public Optional<Integer> maxUnavailable() {
+        return mode instanceof Mode.Replicated || mode instanceof Mode.Global
+                ? settings().find(Label.MAX_UNAVAILABLE)
+                : Optional.empty();
+    }
+
     public Optional<ScalePolicy> scalePolicy() {
         return mode instanceof Mode.Replicated ? settings().scalePolicy() : Optional.empty();
     }

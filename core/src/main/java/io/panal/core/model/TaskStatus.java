@@ -104,6 +104,11 @@ public record TaskStatus(
                 at, state, message, "", Optional.empty(), Optional.empty(), PortStatus.NONE, Optional.empty());
     }
 
+    /// A running task has an error while its node stops it as unhealthy.
+    public boolean isReady() {
+        return state == TaskState.RUNNING && err.isEmpty();
+    }
+
     public boolean is(Reason kind) {
         return reason.isPresent() && reason.get() == kind;
     }

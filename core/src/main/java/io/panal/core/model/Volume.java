@@ -269,13 +269,19 @@ public record Volume(
     /// @param repository the secret with the repository's address and password
     /// @param origin the volume for which it was asked, whose labels apply to companions without their own
     /// @param acceptsSize whether the user has said that its size is right, however small
+    /// @param awaitsBudget whether a disruption budget forbids its pause at present
     public record Run(
             String id,
             Id<Secret> repository,
             Instant startedAt,
             String origin,
             Optional<Check> check,
-            boolean acceptsSize) {}
+            boolean acceptsSize,
+            boolean awaitsBudget) {
+        public Run withAwaitsBudget(boolean awaits) {
+            return new Run(id, repository, startedAt, origin, check, acceptsSize, awaits);
+        }
+    }
 
     /// @param command the command for `sh -c` in the service's container; empty for its health check
     /// @param revisions the services that may run the command, as they were when it was judged
@@ -319,6 +325,18 @@ public record Volume(
     /// Whether a transfer needs all its tasks to be stopped.
     public boolean isHeld() {
         return transfer().filter(transfer -> transfer.phase() != Phase.COPYING).isPresent();
+    }
+
+    /// The current backup, if its method may be a pause. Only the owner knows whether it can take a snapshot.
+    public Optional<Run> pausingBackup() {
+        return backups.current()
+                .filter(run -> run.check().isEmpty()
+                        && VolumeSettings.of(this).method().stream().allMatch(VolumeSettings.Method.PAUSE::equals));
+    }
+
+    /// Whether its owner may pause its tasks at any moment.
+    public boolean mayPause() {
+        return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent();
     }
 
     /// The nodes that get orders about it: its owner, former owners, and a transfer's target.

@@ -102,7 +102,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
     private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
         return by.backUp(List.of(new VolumeBackups.Part(
-                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of()))))
+                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of(), false))), () -> true)
                 .getFirst();
     }
 
@@ -231,7 +231,7 @@ class VolumeBackupsTest extends OnOneEngine {
         Files.writeString(data.resolve("row"), "production");
         String good = backUp(data, settings).snapshot();
         backups.backUp(List.of(new VolumeBackups.Part(
-                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of()))));
+                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of(), false))), () -> true);
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
@@ -249,10 +249,10 @@ class VolumeBackupsTest extends OnOneEngine {
             parts.add(new VolumeBackups.Part(
                     data,
                     settings,
-                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of())));
+                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of(), false)));
         }
-        backups.backUp(parts);
-        backups.backUp(parts);
+        backups.backUp(parts, () -> true);
+        backups.backUp(parts, () -> true);
         assertThat(snapshots("shrunken")).hasSize(2);
         assertThat(snapshots("companion")).hasSize(2);
     }

@@ -10,8 +10,8 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Label;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeSettings.Method;
+import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.system.FileTrees;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pass;
@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Backs up this node's volumes. An interrupt cancels a call.
@@ -127,8 +129,9 @@ public final class VolumeBackups {
 
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
     ///
+    /// @param mayPause whether the leader allows a pause at present; the call waits for that
     /// @return the results, in the order of the parts
-    public List<Saved> backUp(List<Part> parts) throws IOException, InterruptedException {
+    public List<Saved> backUp(List<Part> parts, BooleanSupplier mayPause) throws IOException, InterruptedException {
         try (var open = new Workplace.Stack()) {
             List<Piece> pieces = new ArrayList<>();
             for (Part part : parts) {
@@ -141,7 +144,7 @@ public final class VolumeBackups {
                                 () -> series.open(tag(part.name()), part.order().author()))),
                         open.add(Workplace.in(root, commands))));
             }
-            capture(pieces);
+            capture(pieces, mayPause);
             List<Saved> saved = new ArrayList<>();
             boolean isShrunken = false;
             for (Piece piece : pieces) {
@@ -185,7 +188,7 @@ public final class VolumeBackups {
     }
 
     /// Makes the copies and snapshots. The containers rest only for the last local copy, never for the repository.
-    private void capture(List<Piece> pieces) throws IOException, InterruptedException {
+    private void capture(List<Piece> pieces, BooleanSupplier mayPause) throws IOException, InterruptedException {
         List<Piece> still = pieces.stream()
                 .filter(piece -> piece.method() == Method.PAUSE || piece.method() == Method.SNAPSHOT)
                 .toList();
@@ -200,6 +203,8 @@ public final class VolumeBackups {
                 if (piece.method() == Method.SNAPSHOT) {
                     lasts.add(() -> Subvolumes.snapshot(piece.part().data(), work.resolve(DATA)));
                 } else {
+                    // A first copy from before a long wait would make the pause long.
+                    await(mayPause);
                     VolumeSender sender =
                             open.add(sender(piece.part().data(), piece.part().settings(), work.resolve("scratch")));
                     sender.copyTo(Pass.FIRST, work);
@@ -214,6 +219,7 @@ public final class VolumeBackups {
             if (still.size() == 1 && still.getFirst().method() == Method.SNAPSHOT) {
                 all.run();
             } else {
+                await(mayPause);
                 users.whileFrozen(
                         still.stream().map(piece -> piece.part().data()).toList(), all);
             }
@@ -224,6 +230,14 @@ public final class VolumeBackups {
                     refused);
         } finally {
             copying.unlock();
+        }
+    }
+
+    /// Other volumes are copied meanwhile.
+    private void await(BooleanSupplier condition) throws InterruptedException {
+        var unlocked = copying.newCondition();
+        while (!condition.getAsBoolean()) {
+            boolean _ = unlocked.await(200, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Makes and checks the backups that orders ask for. The volumes of one run share a job.
 final class BackupJobs {
@@ -22,6 +24,7 @@ final class BackupJobs {
     private final VolumeRestores restores;
     private final Runnable ended;
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
+    private volatile Set<String> awaitingBudget = Set.of();
 
     /// @param saved the results, by the volumes' names; filled before the job ends
     private record Run(Job job, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved) {
@@ -60,6 +63,12 @@ final class BackupJobs {
                                 .add(order));
             }
         }
+        awaitingBudget = desired.values().stream()
+                .flatMap(List::stream)
+                .flatMap(order -> ownership(order).backup().stream())
+                .filter(VolumeOrder.Backup::awaitsBudget)
+                .map(VolumeOrder.Backup::run)
+                .collect(Collectors.toSet());
         desired.values().removeIf(jobOrders -> !jobOrders.stream().allMatch(isKept));
         runs.forEach((id, run) -> {
             if (!desired.containsKey(id)) {
@@ -93,7 +102,7 @@ final class BackupJobs {
                             copies.data(order.name()),
                             VolumeSettings.of(order.labels()),
                             ownership(order).backup().orElseThrow()))
-                    .toList());
+                    .toList(), () -> !awaitingBudget.contains(id));
             for (int at = 0; at < orders.size(); at++) {
                 Saved result = results.get(at);
                 saved.put(

@@ -12,11 +12,15 @@ import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.Optional;
 
-/// Refuses a [ScalePolicy] that the swarm could not follow.
+/// Refuses a [ScalePolicy] or a disruption budget that the swarm could not follow.
 final class ScaleChecks {
     private ScaleChecks() {}
 
     static Optional<String> refusal(Service service, View view) {
+        ServiceSpec spec = service.spec();
+        if (!spec.maxUnavailable().equals(spec.settings().find(Label.MAX_UNAVAILABLE))) {
+            return Optional.of("the label %s is not for jobs, whose tasks end: remove it".formatted(Label.MAX_UNAVAILABLE));
+        }
         return ofPolicy(service, view).or(() -> ofCallers(service, view));
     }
 

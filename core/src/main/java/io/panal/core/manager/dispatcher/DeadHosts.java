@@ -31,4 +31,12 @@ final class DeadHosts {
                 .map(Map.Entry::getKey)
                 .toList();
     }
+
+    /// The hosts that are halfway to counting as dead.
+    static List<Id<Node>> quiet(Map<Id<Node>, Duration> ago, Duration silence) {
+        return ago.entrySet().stream()
+                .filter(each -> each.getValue().compareTo(silence.dividedBy(2)) >= 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
 }

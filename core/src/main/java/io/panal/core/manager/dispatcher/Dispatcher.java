@@ -60,6 +60,9 @@ public final class Dispatcher {
     private final Map<Id<Node>, Instant> lastHeard = new LinkedHashMap<>();
     /// Nodes whose hosts are dead, according to the last event about their kernels.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
+    /// Nodes whose kernels have missed some answers, and which have sent nothing since.
+    private final NavigableSet<Id<Node>> quiet = new TreeSet<>();
+
     private final Inbox inbox = new Inbox();
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
     private final List<ManagerEffect> partings = new ArrayList<>();
@@ -117,12 +120,15 @@ public final class Dispatcher {
     private void heard(Id<Node> node, Instant now) {
         lastHeard.put(node, now);
         dead.remove(node);
+        quiet.remove(node);
     }
 
     /// @param ago how long ago the kernels of other nodes' hosts last answered
     public void answered(Map<Id<Node>, Duration> ago, View view) {
         dead.clear();
         dead.addAll(DeadHosts.among(ago, view, limits.silence()));
+        quiet.clear();
+        quiet.addAll(DeadHosts.quiet(ago, limits.silence()));
     }
 
     public void closed(Id<Node> node, String session) {
@@ -238,6 +244,7 @@ public final class Dispatcher {
 
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
+        turn.hearsOnly(node -> sessions.containsKey(node) && !quiet.contains(node));
         inbox.reconcile(turn);
         turn.worksForAll();
         if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {

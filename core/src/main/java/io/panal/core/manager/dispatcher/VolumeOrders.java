@@ -114,7 +114,8 @@ final class VolumeOrders {
                 view.secrets()
                         .find(run.repository())
                         .map(repository -> new SecretTags(repository, volume.name()).of(view))
-                        .orElse(List.of()));
+                        .orElse(List.of()),
+                run.awaitsBudget());
     }
 
     private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {

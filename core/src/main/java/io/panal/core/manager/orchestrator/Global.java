@@ -1,6 +1,7 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
@@ -25,7 +26,7 @@ final class Global {
     static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.plan();
-        giveUpExcluded(service, slots.values(), turn.view(), plan);
+        giveUpExcluded(service, slots.values(), turn, plan);
         for (Node node : eligible(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
@@ -37,7 +38,9 @@ final class Global {
         return plan.plan();
     }
 
-    private static void giveUpExcluded(Service service, Collection<Slot> slots, View view, Plan.Builder plan) {
+    private static void giveUpExcluded(Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
+        View view = turn.view();
+        var budget = DisruptionBudget.of(service, turn);
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());
         for (Slot slot : slots) {
@@ -45,7 +48,9 @@ final class Global {
                     .flatMap(at -> view.nodes().find(at))
                     .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.runsOn(revision.spec(), node))
                     .isPresent();
-            if (isExcluded && plan.hasRoom()) {
+            if (isExcluded && !slot.desired().stream().allMatch(budget::take)) {
+                plan.askAt(DisruptionBudget.retryAt(turn));
+            } else if (isExcluded && plan.hasRoom()) {
                 slot.desired().forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
             }
         }

@@ -1,17 +1,25 @@
 package io.panal.core.manager.orchestrator;
 
 import io.panal.core.manager.scheduler.Balance;
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
 import io.panal.core.model.Rebalance;
 import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,16 +34,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Carries out a service's [Rebalance] by the rules of its updates.
 ///
 /// It keeps nothing between turns. It never changes the spec: if moved tasks fail, the failure
 /// actions `pause` and `rollback` both end it, and the other tasks stay where they are.
 public final class Rebalancer {
+    /// A node that has failed to take a member gets the next one after this time, or when it has changed.
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
+
     private final Service service;
     private final Rebalance rebalance;
     private final View view;
-    private final Instant now;
+    private final Turn turn;
     private final Plan.Builder plan;
     private final Updater updater;
     private final Map<Integer, Rebalance.Move> moves = new TreeMap<>();
@@ -50,7 +62,7 @@ public final class Rebalancer {
         this.service = service;
         this.rebalance = rebalance;
         this.view = turn.view();
-        this.now = turn.now();
+        this.turn = turn;
         this.plan = turn.plan();
         for (Rebalance.Move move : rebalance.moves()) {
             moves.put(move.slot(), move);
@@ -74,9 +86,7 @@ public final class Rebalancer {
                 staying.put(service.id(), obstacle.get());
                 continue;
             }
-            Map<Boolean, List<Task>> byPin = Slot.of(view.tasksOf(service.id())).values().stream()
-                    .filter(slot -> slot.desired().size() == 1 && slot.isRunning())
-                    .map(slot -> slot.desired().getFirst())
+            Map<Boolean, List<Task>> byPin = settled(service, view)
                     .collect(Collectors.partitioningBy(task -> isPinned(task, view)));
             movable.put(service.id(), byPin.getOrDefault(false, List.of()));
             if (!byPin.getOrDefault(true, List.of()).isEmpty()) {
@@ -87,8 +97,72 @@ public final class Rebalancer {
         return new Proposal(Balance.of(movable, view), staying);
     }
 
+    private static Stream<Task> settled(Service service, View view) {
+        return Slot.of(view.tasksOf(service.id())).values().stream()
+                .filter(slot -> slot.desired().size() == 1 && slot.isRunning())
+                .map(slot -> slot.desired().getFirst());
+    }
+
+    /// A member takes its volumes along, if nothing else needs them, and it leaves no files behind.
     private static boolean isPinned(Task task, View view) {
-        return !VolumeClaims.of(task, view).isEmpty();
+        List<Volume> volumes = VolumeClaims.of(task, view);
+        if (volumes.isEmpty() || view.services().require(task.serviceId()).spec().maxUnavailable().isEmpty()) {
+            return !volumes.isEmpty();
+        }
+        VolumeClaims.Group group = VolumeClaims.group(volumes.getFirst().name(), view);
+        return group.services().size() > 1
+                || !VolumeClaims.desired(task, view).stream().allMatch(VolumeUse::isOfSlot)
+                || Transfers.leftBehind(group, volumes.getFirst()).isPresent();
+    }
+
+    /// Begins a rebalance of a service with a disruption budget, when all members are well and some share a node
+    /// without need. Only volumes that may move at a drain move unasked.
+    static Plan spreadMembers(Service service, Turn turn) {
+        View view = turn.view();
+        if (service.spec().maxUnavailable().isEmpty()
+                || view.countOf(service.id()).running() < service.spec().replicas()
+                || view.loads().shares(service.id()).size() >= service.spec().replicas()
+                || obstacle(service, view).isPresent()) {
+            return Plan.NOTHING;
+        }
+        List<Task> tasks = settled(service, view).toList();
+        List<Task> movable = tasks.stream().filter(task -> movesUnasked(task, view)).toList();
+        List<Rebalance.Move> moves = Balance.spreading(service, movable, view).stream()
+                .filter(move -> !wasTried(move.to(), service, turn))
+                .toList();
+        if (moves.isEmpty() || tasks.stream().anyMatch(task -> isMoving(task, view))) {
+            return Plan.NOTHING;
+        }
+        Plan.Builder plan = turn.plan();
+        if (DisruptionBudget.of(service, turn).isComplete() && plan.hasRoom()) {
+            plan.put(service.rebalancing(Rebalance.started(moves, turn.now())));
+        }
+        plan.askAt(DisruptionBudget.retryAt(turn));
+        return plan.plan();
+    }
+
+    /// A volume that is not pinned, or a directory of the node, would be empty elsewhere.
+    private static boolean movesUnasked(Task task, View view) {
+        List<Volume> volumes = VolumeClaims.of(task, view);
+        long written = view.revisionOf(task).spec().mounts().stream()
+                .filter(mount -> !mount.readOnly() && !mount.source().isEmpty() && !SystemPaths.contain(mount.source()))
+                .count();
+        return !isPinned(task, view)
+                && written <= VolumeClaims.desired(task, view).size()
+                && volumes.stream().allMatch(volume -> VolumeSettings.of(volume).movesAtDrain());
+    }
+
+    private static boolean isMoving(Task task, View view) {
+        return VolumeClaims.of(task, view).stream().anyMatch(volume -> volume.transfer().isPresent());
+    }
+
+    private static boolean wasTried(Id<Node> target, Service service, Turn turn) {
+        Meta changed = turn.view().nodes().require(target).meta();
+        return service.rebalance()
+                .filter(last -> turn.dated(last.startedAt()).plus(RETRY_DELAY).isAfter(turn.now()))
+                .filter(last -> changed.updatedAt().isBefore(last.startedAt()))
+                .filter(last -> last.moves().stream().anyMatch(move -> move.to().equals(target)))
+                .isPresent();
     }
 
     private static Optional<String> obstacle(Service service, View view) {
@@ -151,6 +225,7 @@ public final class Rebalancer {
                                 task.status().err().isEmpty()
                                         ? task.status().message()
                                         : task.status().err()))
+                .or(() -> slots.stream().flatMap(this::failedMoves).findFirst())
                 .or(() -> left.isEmpty()
                         ? Optional.empty()
                         : Dependencies.awaited(service, view).map(Dependencies.Awaited::sentence));
@@ -165,10 +240,33 @@ public final class Rebalancer {
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
         long free = atOnce - updater.busy(tried, rules.delay().orElse(Duration.ZERO));
         for (int i = 0; i < left.size() && i < free && plan.hasRoom(); i++) {
-            updater.replace(left.get(i), rules.order());
-            // The next turn shows whether the new task has got a node.
-            plan.askAt(now);
+            move(left.get(i), rules.order());
         }
+    }
+
+    private void move(Slot slot, ServiceSpec.Order order) {
+        List<Volume> volumes = VolumeClaims.of(slot.desired().getFirst(), view);
+        if (volumes.isEmpty()) {
+            if (updater.replace(slot, order)) {
+                // The next turn shows whether the new task has got a node.
+                plan.askAt(turn.now());
+            }
+        } else if (volumes.stream().allMatch(volume -> Transfers.obstacle(volume, view).isEmpty())) {
+            Id<Node> target = Objects.requireNonNull(moves.get(slot.key().number())).to();
+            var transfer = Volume.Transfer.begun(turn.newId().value(), target, Optional.empty());
+            volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
+        } else {
+            plan.askAt(DisruptionBudget.retryAt(turn));
+        }
+    }
+
+    private Stream<String> failedMoves(Slot slot) {
+        return VolumeClaims.of(slot.newest(), view).stream()
+                .flatMap(volume -> volume.transfers()
+                        .last()
+                        .filter(last -> !last.isGood() && last.at().isAfter(rebalance.startedAt()))
+                        .map(last -> "volume %s did not move: %s".formatted(volume.name(), last.error()))
+                        .stream());
     }
 
     /// Whether the planned task still runs, and the planned node still has room.
@@ -195,7 +293,7 @@ public final class Rebalancer {
     private void keepOne(Slot slot) {
         Task fresh = slot.desired().getLast();
         Task spare =
-                fresh.status().state() == TaskState.RUNNING ? slot.desired().getFirst() : fresh;
+                fresh.status().isReady() ? slot.desired().getFirst() : fresh;
         plan.put(spare.withDesiredState(TaskState.SHUTDOWN));
     }
 

@@ -1,13 +1,14 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec.RestartPolicy;
 import io.panal.core.model.TaskSpec.RestartPolicy.Condition;
+import io.panal.core.model.TaskSpec.RestartPolicy;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -41,10 +42,10 @@ final class Restarts {
 
     /// Stops the tasks of a slot that have ended or may not stay, and creates a replacement if the restart policy
     /// allows it.
-    void settle(Service service, Slot slot, Plan.Builder plan) {
+    void settle(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
         List<Task> over = new ArrayList<>();
         for (Task task : slot.desired()) {
-            if (!isDone(service, task) && (placement.isMisplaced(task) || isOver(task, plan))) {
+            if (!isDone(service, task) && (mustLeave(task, budget, plan) || isOver(task, plan))) {
                 over.add(task);
             }
         }
@@ -58,6 +59,18 @@ final class Restarts {
         if (left.isEmpty() || isBehind(service, last, left)) {
             replace(service, slot, last, plan);
         }
+    }
+
+    /// A move has asked the budget before it held the volume.
+    private boolean mustLeave(Task task, DisruptionBudget budget, Plan.Builder plan) {
+        if (!placement.isMisplaced(task)) {
+            return false;
+        }
+        boolean mayGo = budget.take(task) || placement.mustFollow(task);
+        if (!mayGo) {
+            plan.askAt(DisruptionBudget.retryAt(turn));
+        }
+        return mayGo;
     }
 
     /// Whether a job's task has succeeded.

@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
@@ -85,13 +86,17 @@ public final class Services {
     private void reconciled() {
         step((_, _) -> again(orphaned(tasks, turn)));
         step((service, _) -> Schedules.reconcile(service, turn));
-        step((service, present) -> each(present, (restarts, slot, plan) -> restarts.settle(service, slot, plan)));
+        step((service, present) -> {
+            var budget = DisruptionBudget.of(service, turn);
+            return each(present, (restarts, slot, plan) -> restarts.settle(service, slot, budget, plan));
+        });
         step(this::counted);
         widen();
         if (isRebalancing) {
             step((service, present) -> again(Rebalancer.reconcile(service, present.values(), turn)));
         }
         step(this::updated);
+        step((service, _) -> Rebalancer.spreadMembers(service, turn));
         Dependencies.followers(turn.view().services().require(id), turn).forEach(agenda::wake);
         step((service, present) -> each(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));
         step((service, now) -> again(Reaper.reconcile(service.id(), tasks, now.values(), turn)));

@@ -1,15 +1,16 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec.Order;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
@@ -39,6 +40,7 @@ final class Updater {
     private final Turn turn;
     private final Outdated outdated;
     private final Plan.Builder plan;
+    private final DisruptionBudget budget;
 
     /// The slots that this step does not read.
     private Rollout others = new Rollout();
@@ -66,6 +68,7 @@ final class Updater {
         this.turn = turn;
         this.plan = plan;
         this.outdated = outdated;
+        this.budget = DisruptionBudget.of(service, turn);
     }
 
     /// @param others the slots that are not in `slots`; an update in progress files these in it too
@@ -153,7 +156,7 @@ final class Updater {
     private void handOver(Slot slot) {
         List<Task> desired = slot.desired();
         boolean isServed =
-                desired.stream().anyMatch(task -> task.status().state() == TaskState.RUNNING && !outdated.is(task));
+                desired.stream().anyMatch(task -> task.status().isReady() && !outdated.is(task));
         if (!isServed || !plan.hasRoom()) {
             return;
         }
@@ -167,7 +170,7 @@ final class Updater {
         if (slot.desired().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
             slot.desired().stream()
                     .filter(outdated::is)
-                    .forEach(old -> plan.put(old.withDesiredState(TaskState.SHUTDOWN)));
+                    .forEach(this::stop);
         }
         Optional<Task> refused = slot.desired().stream()
                 .filter(task -> !outdated.is(task)
@@ -179,8 +182,22 @@ final class Updater {
             slot.desired().stream()
                     .filter(outdated::is)
                     .filter(old -> Succession.needsPlaceOf(old, refused.get(), view))
-                    .forEach(old -> plan.put(old.withDesiredState(TaskState.SHUTDOWN)));
+                    .forEach(this::stop);
         }
+    }
+
+    private void stop(Task old) {
+        if (budget.take(old)) {
+            plan.put(old.withDesiredState(TaskState.SHUTDOWN));
+        } else {
+            plan.askAt(DisruptionBudget.retryAt(turn));
+        }
+    }
+
+    /// A member that is not ready waits for nobody: the others may need it to become ready themselves.
+    private boolean isMissingMember(Progress progress) {
+        return service.spec().maxUnavailable().isPresent()
+                && progress.slot().desired().stream().noneMatch(budget::protects);
     }
 
     /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first.
@@ -287,7 +304,7 @@ final class Updater {
             } else {
                 others.watch(key);
             }
-        } else if (progress.dirty() && progress.isOpen()) {
+        } else if (progress.dirty() && (progress.isOpen() || isMissingMember(progress))) {
             others.watch(key);
         } else if (progress.dirty()) {
             others.leave(key);
@@ -334,17 +351,16 @@ final class Updater {
         long busy = busy(tried, delay);
         // Slots whose old tasks wait for a node come first. Otherwise these old tasks would take the place of new
         // ones.
-        left.sort(Comparator.comparing(Progress::isOpen).reversed());
+        left.sort(Comparator.comparing(Progress::isOpen).thenComparing(this::isMissingMember).reversed());
         boolean isHeld = !left.isEmpty() && isHeld(status);
         for (Progress progress : left) {
-            if (!plan.hasRoom() || busy >= atOnce || (isHeld && !progress.isOpen())) {
+            if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isOpen())) {
                 return;
             }
             if (lacksImages(progress.slot(), service.updating(status))) {
                 return;
             }
-            replace(progress.slot(), configuration.order());
-            busy++;
+            busy += replace(progress.slot(), configuration.order()) ? 1 : 0;
             if (progress.isOpen()) {
                 // The next turn shows whether the new task has got a node.
                 plan.askAt(turn.now());
@@ -418,8 +434,14 @@ final class Updater {
         return turn.dated(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
     }
 
-    void replace(Slot slot, Order order) {
+    /// @return false if the slot must wait for other members
+    boolean replace(Slot slot, Order order) {
         List<Task> desiredTasks = slot.desired();
+        if (!desiredTasks.stream().allMatch(budget::take)) {
+            // With the failed task of an earlier update, this slot would count as missing for ever.
+            desiredTasks.stream().filter(outdated::is).forEach(this::stop);
+            return false;
+        }
         boolean isFilled = desiredTasks.stream().anyMatch(task -> !outdated.is(task));
         boolean startFirst = order == Order.START_FIRST
                 && desiredTasks.stream().anyMatch(Task::isAssigned)
@@ -440,6 +462,7 @@ final class Updater {
                 .filter(outdated::is)
                 .filter(task -> !startFirst || serving.filter(task::equals).isEmpty())
                 .forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
+        return true;
     }
 
     private void finish(UpdateStatus status, List<Progress> tried, Duration monitor) {

@@ -8,6 +8,7 @@ import io.panal.core.model.Task;
 import io.panal.core.store.Load;
 import io.panal.core.store.Reservation;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +45,8 @@ public final class Balance {
     private final class Layout {
         private final Need need;
         private final List<String> labels;
+        /// Even numbers of tasks are not worth a copy of a volume.
+        private final boolean hasVolumes;
         private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
 
         /// The number of tasks in each branch, by [#branch].
@@ -51,6 +54,7 @@ public final class Balance {
 
         Layout(Service service, List<Task> tasks) {
             need = Need.of(view.revisions().require(service.revision()));
+            hasVolumes = tasks.stream().anyMatch(task -> !VolumeClaims.of(task, view).isEmpty());
             labels = Spread.labels(need.revision().spec());
             tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
                     .add(task));
@@ -125,8 +129,15 @@ public final class Balance {
         layouts.stream()
                 .filter(layout -> view.countOf(layout.need.service()).live() > 1)
                 .forEach(layout -> balance.spread(layout, nodes, 0));
-        balance.even(layouts, nodes);
+        balance.even(layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
         return new Moves(balance.moves, balance.isFull());
+    }
+
+    /// Only spreads one service, whatever else the nodes run.
+    public static List<Rebalance.Move> spreading(Service service, List<Task> movable, View view) {
+        var balance = new Balance(view);
+        balance.spread(balance.new Layout(service, movable), view.nodes().all().stream().filter(Filters::takesTasks).toList(), 0);
+        return balance.moves.getOrDefault(service.id(), List.of());
     }
 
     /// The node that a waiting task was planned for, if it is the first new task of a slot that moves.

@@ -1,5 +1,6 @@
 package io.panal.core.manager.scheduler;
 
+import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
@@ -9,7 +10,9 @@ import io.panal.core.volume.VolumeClaims;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Chooses nodes for volumes, with regard to all services that must run where they are.
 public final class Destinations {
@@ -35,8 +38,8 @@ public final class Destinations {
         return Optional.empty();
     }
 
-    /// The best node for a group: one that has some of its volumes, otherwise one that receives few and runs few
-    /// tasks.
+    /// The best node for a group: one that has some of its volumes, otherwise one that has few other [Members],
+    /// receives few volumes and runs few tasks.
     ///
     /// @param avoided the id of a node to choose only if there is no other
     /// @return empty if no node suits all its services
@@ -46,10 +49,15 @@ public final class Destinations {
 
     static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
         List<Volume> volumes = group.volumes(view);
+        Map<Id<Node>, Integer> members = new TreeMap<>();
+        group.services().stream()
+                .filter(service -> service.spec().maxUnavailable().isPresent())
+                .forEach(service -> Members.byNode(service, view).forEach((node, count) -> members.merge(node, count, Integer::sum)));
         return nodes.stream()
                 .filter(node -> refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(
                                 (Node node) -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                        .thenComparing(node -> members.getOrDefault(node.id(), 0))
                         .thenComparing(Node::isImpaired)
                         .thenComparing(node -> node.id().value().equals(avoided))
                         .thenComparingLong(node -> view.loads().of(node.id()).tasks() + arriving(node, view)));

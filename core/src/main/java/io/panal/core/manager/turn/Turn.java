@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// One turn of the leader: all steps share its time and its draft of the next state.
 public final class Turn {
@@ -29,6 +30,7 @@ public final class Turn {
     private final Quarantine quarantine;
     private final ErrorGate errorGate;
     private Optional<Suspect> suspect = Optional.empty();
+    private Predicate<Id<Node>> isHeard = _ -> true;
 
     /// Whose input the turn works on, and who is therefore blamed if it fails.
     public sealed interface Suspect {
@@ -89,6 +91,15 @@ public final class Turn {
 
     public Optional<Suspect> suspect() {
         return suspect;
+    }
+
+    public void hearsOnly(Predicate<Id<Node>> nodes) {
+        isHeard = nodes;
+    }
+
+    /// Whether the leader is in touch with a node. The state calls a dead node ready for some more seconds.
+    public boolean hears(Id<Node> node) {
+        return isHeard.test(node);
     }
 
     public ErrorGate errorGate() {

@@ -1,6 +1,7 @@
 package io.panal.core.manager.volumes;
 
 import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.scheduler.Members;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
@@ -87,6 +88,9 @@ public final class Transfers {
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
         Optional<Node> target =
                 Destinations.forGroup(group, failed.map(Volume.Outcome::result).orElse(""), view);
+        if (isBetterLeft(group, target, view)) {
+            return;
+        }
         List<Volume> moving = target.map(node -> away(group, node.id(), view)).orElse(List.of());
         Optional<String> refusal = target.isEmpty()
                 ? Optional.of("no other node suits the services of volume %s: add a node, or change their constraints"
@@ -104,6 +108,13 @@ public final class Transfers {
         } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
             turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
         }
+    }
+
+    /// A cluster is safer with one member away than with two on one node, and needs no copy when the node returns.
+    private static boolean isBetterLeft(VolumeClaims.Group group, Optional<Node> target, View view) {
+        return group.services().stream()
+                .filter(service -> service.spec().maxUnavailable().isPresent() && service.spec().replicas() > 1)
+                .anyMatch(service -> target.isEmpty() || Members.wouldCrowd(service, target.get(), view));
     }
 
     private static Optional<String> unwilling(Volume companion, Volume volume) {
@@ -182,7 +193,9 @@ public final class Transfers {
             case COPYING -> {
                 if (isDone
                         && all.stream()
-                                .allMatch(volume -> volume.backups().current().isEmpty())) {
+                                .allMatch(volume -> volume.backups().current().isEmpty())
+                        // A restore must work when the other members are lost.
+                        && (transfer.backup().isPresent() || new VolumeDisruptions(turn).take(all))) {
                     enter(all, Volume.Phase.STOPPING, turn);
                     advance(id, turn);
                 }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
@@ -26,7 +27,11 @@ import java.util.TreeSet;
 /// and once a minute all.
 public final class VolumeSteps {
     private final NavigableSet<String> open = new TreeSet<>();
+    /// Volumes whose backup or move depends on a disruption budget.
+    private final NavigableSet<String> disrupting = new TreeSet<>();
+
     private Instant sweepAt = Instant.EPOCH;
+    private Instant budgetsAt = Instant.EPOCH;
 
     /// Examines all volumes in the next turn, because the changes of the last one may be lost.
     public void beginAnew() {
@@ -35,7 +40,10 @@ public final class VolumeSteps {
 
     /// When the next turn is needed.
     public Instant wakeAt() {
-        return open.isEmpty() ? sweepAt : Instant.EPOCH;
+        if (!open.isEmpty()) {
+            return Instant.EPOCH;
+        }
+        return disrupting.isEmpty() || sweepAt.isBefore(budgetsAt) ? sweepAt : budgetsAt;
     }
 
     /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
@@ -63,8 +71,42 @@ public final class VolumeSteps {
             turn.worksForAll();
             if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
                 examine(name, turn, unclaimed);
+                budgetsAt = Instant.EPOCH;
+            }
+            if (isDisrupting(name, turn.view())) {
+                disrupting.add(name);
             }
         }
+        // A schedule also begins the backups of other volumes than the examined one.
+        for (Change change : turn.draft().changes()) {
+            if (change instanceof Change.Put(Volume volume) && isDisrupting(volume.name(), turn.view())) {
+                disrupting.add(volume.name());
+            }
+        }
+    }
+
+    private static boolean isDisrupting(String name, View view) {
+        return view.volumeNamed(name)
+                .filter(volume -> volume.transfer().isPresent() || volume.backups().current().isPresent())
+                .filter(volume -> VolumeDisruptions.hasBudget(volume, view)
+                        || volume.backups().current().filter(Volume.Run::awaitsBudget).isPresent())
+                .isPresent();
+    }
+
+    /// Runs after the services were examined, so that a row of backups cannot hold an update back for ever.
+    public void admitBackups(Turn turn) {
+        if (disrupting.isEmpty() || budgetsAt.isAfter(turn.now())) {
+            return;
+        }
+        turn.worksForAll();
+        budgetsAt = DisruptionBudget.retryAt(turn);
+        View view = turn.view();
+        disrupting.removeIf(name -> !isDisrupting(name, view));
+        new VolumeDisruptions(turn)
+                .admit(disrupting.stream()
+                        .flatMap(name -> view.volumeNamed(name).stream())
+                        .filter(volume -> volume.backups().current().isPresent())
+                        .toList());
     }
 
     private void note(Change change, Turn turn) {

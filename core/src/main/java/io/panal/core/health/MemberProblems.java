@@ -1,0 +1,93 @@
+package io.panal.core.health;
+
+import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
+import io.panal.core.manager.orchestrator.BudgetWaits.Work;
+import io.panal.core.manager.orchestrator.BudgetWaits;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.Members;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Label;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Service;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeWaits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Services with a disruption budget: work that it has held back for long, and a majority on one node.
+final class MemberProblems {
+    private static final Duration GRACE = Duration.ofSeconds(30);
+    /// A member that starts may first copy all data.
+    private static final Duration START_GRACE = Duration.ofMinutes(5);
+
+    private MemberProblems() {}
+
+    static List<Problem> of(Observation seen) {
+        return seen.view().services().all().stream()
+                .filter(service -> service.spec().maxUnavailable().isPresent())
+                .flatMap(service -> Stream.concat(lastingWait(service, seen).stream(), majority(service, seen).stream()))
+                .toList();
+    }
+
+    private static Optional<Problem> lastingWait(Service service, Observation seen) {
+        return BudgetWaits.at(seen.now().plus(seen.ahead()), service, seen.view()).stream()
+                .filter(wait -> isLasting(wait, service, seen))
+                .findFirst()
+                .map(wait -> problem(wait, service, seen));
+    }
+
+    /// Backups wait for each other by design; one that is overdue is its volume's problem.
+    private static boolean isLasting(Wait wait, Service service, Observation seen) {
+        return wait.awaited().isPassing()
+                ? wait.work() != Work.BACKUP
+                        && seen.hasLasted(since(wait, service), START_GRACE.plus(DisruptionBudget.monitor(service)))
+                : seen.hasLasted(since(wait, service), GRACE);
+    }
+
+    private static Instant since(Wait wait, Service service) {
+        return Collections.max(List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
+    }
+
+    private static Problem problem(Wait wait, Service service, Observation seen) {
+        String name = service.spec().name();
+        String otherwise = wait.work() == Work.BACKUP
+                ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
+                : "if the service may lose one more, run `docker service update -d --label-add %s=%d %s`"
+                        .formatted(Label.MAX_UNAVAILABLE, service.spec().maxUnavailable().orElseThrow() + 1, name);
+        Condition what = Condition.warning(
+                Condition.Kind.SERVICES,
+                "service %s: %s".formatted(name, wait.sentence()),
+                "bring that task back; " + otherwise);
+        return Problem.of(Problem.Subject.of(service), what.withSubject("budget").withSince(seen.dated(since(wait, service))))
+                .following(wait.awaited().node().filter(NodeProblems::isMissed));
+    }
+
+    private static Optional<Problem> majority(Service service, Observation seen) {
+        View view = seen.view();
+        long replicas = service.spec().replicas();
+        var crowded = Members.byNode(service, view).entrySet().stream()
+                .filter(node -> replicas > 1 && 2L * node.getValue() > replicas)
+                .findFirst();
+        if (crowded.isEmpty() || service.rebalanceUnderWay().isPresent()) {
+            return Optional.empty();
+        }
+        String name = service.spec().name();
+        String cause = "service %s: %d of its %d members are on %s, so the loss of that node takes the majority"
+                .formatted(name, crowded.get().getValue(), replicas, VolumeWaits.hostname(crowded.get().getKey(), view));
+        String cure = "when another node can take one, `panal node rebalance %s` moves it there".formatted(name);
+        Instant since = Members.of(service, view).values().stream()
+                .filter(task -> task.nodeId().equals(Optional.of(crowded.get().getKey())))
+                .map(task -> task.meta().createdAt())
+                .max(Comparator.naturalOrder())
+                .orElse(service.meta().updatedAt());
+        Condition what = view.nodes().size() == 1
+                ? Condition.note(Condition.Kind.SERVICES, cause, cure)
+                : Condition.warning(Condition.Kind.SERVICES, cause, cure);
+        return Optional.of(Problem.of(Problem.Subject.of(service), what.withSubject("majority").withSince(seen.dated(since))));
+    }
+}

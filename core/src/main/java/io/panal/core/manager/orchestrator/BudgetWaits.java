@@ -1,0 +1,142 @@
+package io.panal.core.manager.orchestrator;
+
+import io.panal.core.manager.scheduler.DisruptionBudget.Absence;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Says what a service's [DisruptionBudget] holds back, and for whom. It reads only the state.
+public final class BudgetWaits {
+    /// Only a user's first look needs them, and a service may have thousands of slots.
+    private static final int LISTED_MAX = 20;
+
+    /// What would take a task away.
+    public enum Work {
+        DRAIN,
+        MOVE,
+        BACKUP,
+        REBALANCE,
+        UPDATE
+    }
+
+    /// @param subject such as `the drain of server-2`
+    /// @param since the time stamp at which the work was asked for; the epoch if the state does not tell
+    public record Wait(Work work, Task task, String subject, Instant since, Absence awaited) {
+        public String sentence() {
+            return subject + " waits for " + awaited.phrase();
+        }
+    }
+
+    private BudgetWaits() {}
+
+    /// For a reader without a clock. The leader acts when a member's time is over, so the last change of a task is
+    /// late enough.
+    public static List<Wait> of(Service service, View view) {
+        if (service.spec().maxUnavailable().isEmpty()) {
+            return List.of();
+        }
+        Instant latest = Stream.concat(Stream.of(service.meta()), view.tasksOf(service.id()).stream().map(Task::meta))
+                .map(Meta::updatedAt)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        return at(latest, service, view);
+    }
+
+    /// @param now by the state's time stamps
+    /// @return one for each subject
+    public static List<Wait> at(Instant now, Service service, View view) {
+        var budget = DisruptionBudget.at(now, service, view);
+        var placement = new Placement(view);
+        var outdated = new Outdated(view, service);
+        Map<String, Wait> waits = new LinkedHashMap<>();
+        for (Task task : view.tasksOf(service.id())) {
+            Optional<Absence> awaited = waits.size() < LISTED_MAX ? budget.obstacle(task) : Optional.empty();
+            List<Wait> found = new ArrayList<>();
+            if (awaited.isPresent()) {
+                found.addAll(ofVolumes(task, awaited.get(), view));
+                ofNode(task, awaited.get(), placement, view).ifPresent(found::add);
+                ofRebalance(task, awaited.get(), service, view).ifPresent(found::add);
+                if (Updater.isUnderWay(service) && outdated.is(task) && !Pulls.isAwaited(task, service, view)) {
+                    found.add(ofUpdate(task, awaited.get(), service.updateStatus().orElseThrow()));
+                }
+            } else if (VolumeClaims.of(task, view).stream().anyMatch(volume -> stopsSeveral(volume, task, view))) {
+                boolean _ = budget.take(task);
+            }
+            found.forEach(wait -> waits.putIfAbsent(wait.subject(), wait));
+        }
+        return List.copyOf(waits.values());
+    }
+
+    /// Why a volume's move or backup does not go on; empty if no budget holds it back.
+    public static Optional<String> of(Volume volume, View view) {
+        if (!isCopied(volume) && waitingBackup(volume).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Task> tasks = VolumeClaims.mounting(volume, view);
+        return view.servicesMounting(volume.name()).stream()
+                .flatMap(service -> of(service, view).stream())
+                .filter(wait -> (wait.work() == Work.MOVE || wait.work() == Work.BACKUP) && tasks.contains(wait.task()))
+                .map(wait -> wait.awaited().phrase())
+                .findFirst();
+    }
+
+    private static boolean stopsSeveral(Volume volume, Task task, View view) {
+        return (isCopied(volume) || waitingBackup(volume).isPresent())
+                && VolumeClaims.desired(task, view).stream().anyMatch(use -> use.name().equals(volume.name()) && !use.isOfSlot());
+    }
+
+    private static boolean isCopied(Volume volume) {
+        return !volume.isHeld()
+                && volume.transfer().filter(move -> move.backup().isEmpty() && move.progress().isDone()).isPresent();
+    }
+
+    private static Optional<Volume.Run> waitingBackup(Volume volume) {
+        return volume.pausingBackup().filter(Volume.Run::awaitsBudget);
+    }
+
+    private static List<Wait> ofVolumes(Task task, Absence awaited, View view) {
+        List<Wait> waits = new ArrayList<>();
+        for (Volume volume : VolumeClaims.of(task, view)) {
+            if (isCopied(volume)) {
+                waits.add(new Wait(Work.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
+            }
+            waitingBackup(volume).ifPresent(run -> waits.add(
+                    new Wait(Work.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
+        }
+        return waits;
+    }
+
+    private static Optional<Wait> ofNode(Task task, Absence awaited, Placement placement, View view) {
+        if (!placement.isMisplaced(task)) {
+            return Optional.empty();
+        }
+        Node node = view.nodes().require(task.nodeId().orElseThrow());
+        String subject = node.spec().availability() == Node.Availability.DRAIN ? "the drain of " : "the move away from ";
+        return Optional.of(new Wait(Work.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
+    }
+
+    private static Optional<Wait> ofRebalance(Task task, Absence awaited, Service service, View view) {
+        return service.rebalanceUnderWay()
+                .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
+                        && rebalance.moves().stream().anyMatch(move -> move.task().equals(task.id())))
+                .map(rebalance -> new Wait(Work.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
+    }
+
+    private static Wait ofUpdate(Task task, Absence awaited, Service.UpdateStatus status) {
+        String subject = status.state() == Service.UpdateState.UPDATING ? "the update" : "the rollback";
+        return new Wait(Work.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);
+    }
+}

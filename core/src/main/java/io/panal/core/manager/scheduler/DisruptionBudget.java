@@ -1,0 +1,199 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Decides whether the leader may take a task of a service away now; see [Label#MAX_UNAVAILABLE].
+///
+/// It describes one state, and what [#take] has granted since. Create a new instance for each step.
+public final class DisruptionBudget {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final Service service;
+    private final View view;
+    private final Predicate<Id<Node>> isHeard;
+    private final Predicate<Instant> isMonitored;
+    /// By [Task#place]. Filled at the first question, because that reads all tasks of the service.
+    private final Map<String, Absence> missing = new TreeMap<>();
+
+    private boolean isCounted;
+
+    /// A member that does not count.
+    ///
+    /// @param phrase its name and the reason: `etcd.3, whose node two is down`
+    /// @param isPassing whether it should end with nobody's help
+    /// @param node where the member is or belongs
+    public record Absence(String phrase, Instant since, boolean isPassing, Optional<Node> node) {}
+
+    private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isHeard, Predicate<Instant> isMonitored) {
+        this.service = service;
+        this.view = view;
+        this.isHeard = isHeard;
+        this.isMonitored = isMonitored;
+    }
+
+    public static DisruptionBudget of(Service service, Turn turn) {
+        return new DisruptionBudget(
+                service,
+                turn.view(),
+                turn::hears,
+                start -> turn.dated(start).plus(monitor(service)).isAfter(turn.now()));
+    }
+
+    /// For readers of the state.
+    ///
+    /// @param now by the state's time stamps
+    public static DisruptionBudget at(Instant now, Service service, View view) {
+        return new DisruptionBudget(service, view, _ -> true, start -> start.plus(monitor(service)).isAfter(now));
+    }
+
+    /// When to ask again after a refusal.
+    public static Instant retryAt(Turn turn) {
+        return turn.now().plus(POLL_INTERVAL);
+    }
+
+    /// For how long a new task must have been ready before it counts. A rollback's own period can only be longer,
+    /// because Docker's clients fill in their default there.
+    public static Duration monitor(Service service) {
+        boolean isRollback = service.updateStatus()
+                .filter(status -> status.state() == Service.UpdateState.ROLLBACK_STARTED)
+                .isPresent();
+        return Stream.concat(
+                        Stream.of(service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE)),
+                        isRollback ? service.spec().rollbackConfig().stream() : Stream.empty())
+                .map(rules -> rules.monitor().orElse(Duration.ofSeconds(5)))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /// Whether the service has a budget, and the task is ready.
+    public boolean protects(Task task) {
+        return service.spec().maxUnavailable().isPresent()
+                && task.isDesired()
+                && task.status().isReady()
+                && task.nodeId().flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
+    }
+
+    /// The member for which a task must wait; empty if it may go.
+    public Optional<Absence> obstacle(Task task) {
+        if (!protects(task)) {
+            return Optional.empty();
+        }
+        int others = missing().size() - (missing().containsKey(task.place()) ? 1 : 0);
+        return others < service.spec().maxUnavailable().orElseThrow()
+                ? Optional.empty()
+                : missing().entrySet().stream()
+                        .filter(member -> !member.getKey().equals(task.place()))
+                        .map(Map.Entry::getValue)
+                        .min(Comparator.comparing(Absence::isPassing));
+    }
+
+    /// Counts a task as missing from now on, if it may go.
+    public boolean take(Task task) {
+        if (obstacle(task).isPresent()) {
+            return false;
+        }
+        if (protects(task)) {
+            missing().put(task.place(), absence(task, "which would have to stop with it", false));
+        }
+        return true;
+    }
+
+    public boolean isComplete() {
+        return missing().isEmpty();
+    }
+
+    private Map<String, Absence> missing() {
+        if (!isCounted) {
+            isCounted = true;
+            Map<String, Task> members = Members.of(service, view);
+            members.forEach((place, task) -> absence(task).ifPresent(found -> missing.put(place, found)));
+            long unborn = Math.min(
+                    service.spec().replicas() - members.size(),
+                    service.spec().maxUnavailable().orElse(0));
+            for (int i = 0; i < unborn; i++) {
+                missing.put("+" + i, new Absence("a new task", service.meta().updatedAt(), true, Optional.empty()));
+            }
+        }
+        return missing;
+    }
+
+    private Optional<Absence> absence(Task task) {
+        if (!protects(task)) {
+            return Optional.of(unready(task));
+        }
+        if (!isHeard.test(task.nodeId().orElseThrow())) {
+            return Optional.of(absence(task, "whose node does not answer", true));
+        }
+        for (VolumeUse use : VolumeClaims.uses(task, view)) {
+            Optional<Absence> busy = view.volumeNamed(use.name()).flatMap(volume -> forVolume(task, volume));
+            if (busy.isPresent()) {
+                return busy;
+            }
+        }
+        return task.pace()
+                .runningSince()
+                .filter(isMonitored)
+                .map(_ -> absence(
+                        task, "which must first be ready for %d s".formatted(monitor(service).toSeconds()), true));
+    }
+
+    private Optional<Absence> forVolume(Task task, Volume volume) {
+        boolean isHere = volume.owner().equals(task.nodeId());
+        if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
+            return Optional.of(absence(task, "which stops for its volume", true));
+        }
+        if (!isHere || !volume.mayPause()) {
+            return Optional.empty();
+        }
+        Absence paused = absence(task, "which a backup may pause", true);
+        return volume.backups().current().map(run -> new Absence(paused.phrase(), run.startedAt(), true, paused.node()));
+    }
+
+    private Absence unready(Task task) {
+        Optional<Node> away = nodeOf(task).filter(node -> !Filters.takesTasks(node));
+        if (away.isPresent()) {
+            String state = NodeSuitability.unavailable(away.get());
+            return absence(task, "whose node %s %s".formatted(away.get().hostname(), state), false);
+        }
+        if (task.pace().crashes() > 1 || !task.isDesired()) {
+            return new Absence(name(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
+        }
+        boolean isFollowing = view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+                .anyMatch(old -> !old.isDesired() && !old.isReleased() && nodeOf(old).filter(Node::isDown).isEmpty());
+        return task.isAssigned() || isFollowing || VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
+                ? absence(task, "which is not ready yet", true)
+                : absence(task, "which has no node", false);
+    }
+
+    private Absence absence(Task task, String clause, boolean isPassing) {
+        return new Absence(name(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
+    }
+
+    /// Such as `etcd.3`, or `etcd.server-2` for a global service.
+    public String name(Task task) {
+        return service.spec().name() + "."
+                + (task.isGlobal() ? nodeOf(task).map(Node::hostname).orElse("") : task.place());
+    }
+
+    private Optional<Node> nodeOf(Task task) {
+        return Members.home(task, view).flatMap(view.nodes()::find);
+    }
+}

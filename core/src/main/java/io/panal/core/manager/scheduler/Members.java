@@ -1,0 +1,80 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+/// The slots of a service with a [DisruptionBudget], and their nodes.
+public final class Members {
+    private static final Comparator<Task> BY_RELEVANCE = Comparator.comparing(Task::isDesired)
+            .thenComparing(task -> task.meta().equals(Meta.UNSTAMPED))
+            .thenComparing(task -> task.meta().createdAt());
+
+    private Members() {}
+
+    /// The newest task of each slot, by [Task#place]. A node stays a member of a global service while it is down
+    /// or drained, until it is removed or the constraints exclude it.
+    public static Map<String, Task> of(Service service, View view) {
+        List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
+        Map<String, Task> members = new TreeMap<>();
+        for (Task task : view.tasksOf(service.id())) {
+            boolean isMember = !task.isGlobal()
+                    || task.nodeId()
+                            .flatMap(view.nodes()::find)
+                            .filter(node -> Constraint.allMatch(constraints, node) || !(task.isReleased() || node.isDown()))
+                            .isPresent();
+            if (isMember && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
+                members.merge(task.place(), task, BinaryOperator.maxBy(BY_RELEVANCE));
+            }
+        }
+        return members;
+    }
+
+    /// The task's node, or that of the volume for which it waits.
+    static Optional<Id<Node>> home(Task task, View view) {
+        return task.nodeId()
+                .or(() -> VolumeClaims.of(task, view).stream().flatMap(volume -> volume.owner().stream()).findFirst());
+    }
+
+    /// How many members each node has once the moves that are under way have ended.
+    public static Map<Id<Node>, Integer> byNode(Service service, View view) {
+        Map<Id<Node>, Integer> counts = new TreeMap<>();
+        for (Task task : of(service, view).values()) {
+            VolumeClaims.of(task, view).stream()
+                    .flatMap(volume -> volume.transfer().stream())
+                    .map(Volume.Transfer::target)
+                    .findFirst()
+                    .or(() -> task.isDesired() ? home(task, view) : Optional.empty())
+                    .ifPresent(node -> counts.merge(node, 1, Integer::sum));
+        }
+        return counts;
+    }
+
+    /// Whether one more member would give a node more than the budget, and more than its share of the nodes that
+    /// suit the service, available or not.
+    public static boolean wouldCrowd(Service service, Node target, View view) {
+        if (service.spec().maxUnavailable().isEmpty()) {
+            return false;
+        }
+        List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
+        Map<Id<Node>, Integer> counts = byNode(service, view);
+        long nodes = view.nodes().all().stream()
+                .filter(node -> Constraint.allMatch(constraints, node))
+                .filter(node -> Filters.takesTasks(node) || counts.containsKey(node.id()))
+                .count();
+        long share = Math.ceilDiv(service.spec().replicas(), Math.max(1, nodes));
+        return counts.getOrDefault(target.id(), 0) >= Math.max(share, service.spec().maxUnavailable().get());
+    }
+}

@@ -1,0 +1,76 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Asks the [DisruptionBudget]s of a volume's services before a move stops their tasks or a backup pauses them.
+///
+/// Create a new instance for each step.
+final class VolumeDisruptions {
+    private final Turn turn;
+    private final Map<Id<Service>, DisruptionBudget> budgets = new TreeMap<>();
+
+    VolumeDisruptions(Turn turn) {
+        this.turn = turn;
+    }
+
+    static boolean hasBudget(Volume volume, View view) {
+        return view.servicesMounting(volume.name()).stream()
+                .anyMatch(service -> service.spec().maxUnavailable().isPresent());
+    }
+
+    /// Counts the volumes' tasks as missing from now on, if all of them may go.
+    boolean take(List<Volume> volumes) {
+        boolean hasTaken = false;
+        for (Task task : VolumeClaims.mounting(volumes, turn.view())) {
+            if (!budgetOf(task).take(task)) {
+                if (hasTaken) {
+                    budgets.clear();
+                }
+                return false;
+            }
+            hasTaken |= budgetOf(task).protects(task);
+        }
+        return true;
+    }
+
+    private DisruptionBudget budgetOf(Task task) {
+        return budgets.computeIfAbsent(
+                task.serviceId(), id -> DisruptionBudget.of(turn.view().services().require(id), turn));
+    }
+
+    /// Allows the pauses of backups in the order of their starts, and withdraws that if a member has failed since.
+    /// Volumes that are paused together get the same answer.
+    ///
+    /// @param volumes each with a current run
+    void admit(List<Volume> volumes) {
+        Map<String, List<Volume>> byRun = volumes.stream()
+                .sorted(Comparator.comparing((Volume volume) -> run(volume).awaitsBudget())
+                        .thenComparing(volume -> run(volume).startedAt()))
+                .collect(Collectors.groupingBy(volume -> run(volume).id(), LinkedHashMap::new, Collectors.toList()));
+        for (List<Volume> together : byRun.values()) {
+            boolean awaits = !take(together.stream().filter(volume -> volume.pausingBackup().isPresent()).toList());
+            for (Volume volume : together) {
+                if (run(volume).awaitsBudget() != awaits && turn.takes(volume)) {
+                    turn.put(volume.withBackups(volume.backups().running(run(volume).withAwaitsBudget(awaits))));
+                }
+            }
+        }
+    }
+
+    private static Volume.Run run(Volume volume) {
+        return volume.backups().current().orElseThrow();
+    }
+}

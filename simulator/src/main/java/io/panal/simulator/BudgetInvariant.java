@@ -1,0 +1,73 @@
+package io.panal.simulator;
+
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Batch;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// No batch takes a ready task away while its service lacks as many as `io.panal.max-unavailable` allows.
+///
+/// It counts by itself, and does not ask the leader's budget.
+final class BudgetInvariant {
+    private BudgetInvariant() {}
+
+    static void check(View before, Batch batch, View after) {
+        for (Service service : after.services().all()) {
+            Optional<Integer> limit = service.spec().maxUnavailable();
+            if (limit.isEmpty()) {
+                continue;
+            }
+            for (Task task : after.tasksOf(service.id())) {
+                if (isTaken(task, before, after) && missingBeside(task, service, batch, after) >= limit.get()) {
+                    throw new InvariantViolation("the budget holds: %s.%s was taken away at %s"
+                            .formatted(service.spec().name(), task.place(), batch.at()));
+                }
+            }
+        }
+    }
+
+    /// A task of a slot that a user has scaled away is not taken, nor is one whose successor is ready.
+    private static boolean isTaken(Task task, View before, View after) {
+        Optional<Task> previous = before.tasks().find(task.id()).filter(Task::isDesired);
+        if (previous.isEmpty() || !runs(task, after)) {
+            return false;
+        }
+        if (task.isDesired()) {
+            return mayBePaused(task, after) && !mayBePaused(previous.get(), before);
+        }
+        return task.desiredState() == TaskState.SHUTDOWN
+                && after.tasksOf(task.serviceId()).stream()
+                        .noneMatch(other -> other.place().equals(task.place()) && other.isDesired() && runs(other, after));
+    }
+
+    private static long missingBeside(Task taken, Service service, Batch batch, View view) {
+        Duration monitor = service.spec().updateConfig().flatMap(ServiceSpec.UpdateConfig::monitor).orElse(Duration.ofSeconds(5));
+        List<Task> others = view.tasksOf(service.id()).stream()
+                .filter(task -> !task.place().equals(taken.place()))
+                .toList();
+        long ready = others.stream()
+                .filter(task -> task.isDesired() && runs(task, view) && !mayBePaused(task, view))
+                .filter(task -> !task.pace().runningSince().orElseThrow().plus(monitor).isAfter(batch.at()))
+                .map(Task::place)
+                .distinct()
+                .count();
+        long desired = taken.isGlobal() ? others.stream().map(Task::place).distinct().count() : service.spec().replicas() - 1;
+        return desired - ready;
+    }
+
+    private static boolean runs(Task task, View view) {
+        return task.status().isReady()
+                && task.nodeId().flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
+    }
+
+    private static boolean mayBePaused(Task task, View view) {
+        return VolumeClaims.of(task, view).stream().anyMatch(Volume::mayPause);
+    }
+}

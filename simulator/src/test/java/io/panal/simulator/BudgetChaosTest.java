@@ -1,0 +1,169 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.manager.orchestrator.BudgetWaits;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.simulator.ImageBehaviour.Fate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A service with a disruption budget under random commands and faults. [BudgetInvariant] checks each batch. At the
+/// end nothing may wait, and the members must be apart again.
+class BudgetChaosTest {
+    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    @Test
+    @Timeout(3600)
+    void theBudgetHoldsAndAllWorkEnds() {
+        String[] range = System.getProperty("panal.seeds", "1-200").split("-");
+        long first = Long.parseLong(range[0]);
+        long last = Long.parseLong(range[1]);
+        var failures = new ConcurrentLinkedQueue<AssertionError>();
+        long waits = LongStream.rangeClosed(first, last)
+                .parallel()
+                .map(seed -> {
+                    try {
+                        return new History(seed).run();
+                    } catch (RuntimeException | AssertionError broken) {
+                        failures.add(new AssertionError("seed %d: %s".formatted(seed, broken), broken));
+                        return 0;
+                    }
+                })
+                .sum();
+        assertThat(failures).isEmpty();
+        assertThat(waits).as("steps in which the budget held work back").isGreaterThanOrEqualTo(last - first);
+    }
+
+    private static final class History {
+        private final SplittableRandom chance;
+        private final World world;
+        private final SimulatedSwarm swarm;
+        private final VolumeUser user;
+        private final boolean isGlobal;
+        private final boolean hasVolumes;
+        private final int limit;
+
+        History(long seed) {
+            chance = new SplittableRandom(seed);
+            world = new World(seed);
+            swarm = SimulatedSwarm.of(world, 3, chance.nextInt(2));
+            user = new VolumeUser(swarm);
+            isGlobal = seed % 5 == 0;
+            hasVolumes = seed % 5 > 1;
+            limit = seed % 7 == 0 ? 2 : 1;
+            swarm.images().say("slow", new Fate.Checked(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
+            swarm.images().say("sick", new Fate.Checked(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
+            swarm.images().say("never", new Fate.Checked(Optional.empty(), Optional.empty()));
+            swarm.images().say("crash", new Fate.Exits(1, Duration.ofSeconds(2)));
+        }
+
+        private Command deploy(String image, int replicas) {
+            String[] mounts = hasVolumes
+                    ? new String[] {"data-{{.Task.Slot}},io.panal.volume.move=drain,io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *"}
+                    : new String[0];
+            return user.deploy(VolumeUser.withBudget(
+                    VolumeUser.spec("db", image, isGlobal ? 0 : replicas, "", mounts),
+                    limit,
+                    chance.nextBoolean() ? "start-first" : "stop-first",
+                    chance.nextInt(3)));
+        }
+
+        private Service service() {
+            return swarm.view().serviceNamed("db").orElseThrow();
+        }
+
+        long run() {
+            if (hasVolumes) {
+                user.createRepository();
+            }
+            user.ask(deploy("db:0", 3));
+            swarm.log().calm(false);
+            long waits = 0;
+            for (int step = 0; step < 14; step++) {
+                actAsUser();
+                world.advance(Duration.ofMillis(chance.nextLong(3_000)));
+                befall();
+                world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 20_000 : 4_000)));
+                waits += BudgetWaits.of(service(), swarm.view()).isEmpty() ? 0 : 1;
+            }
+            heal();
+            swarm.log().calm(true);
+            world.advance(Duration.ofSeconds(30));
+            swarm.machines().forEach(machine -> insist(() -> user.set(machine, Node.Availability.ACTIVE)));
+            insist(() -> deploy("db:9", 3));
+            for (int look = 0; look < 90 && !open().isEmpty(); look++) {
+                world.advance(Duration.ofSeconds(10));
+            }
+            assertThat(open()).isEmpty();
+            return waits;
+        }
+
+        private void insist(Supplier<Command> command) {
+            Stream<Response> responses = Stream.generate(() -> swarm.await(swarm.managers().getFirst(), command.get()));
+            assertThat(responses.limit(10).anyMatch(Response.Done.class::isInstance)).isTrue();
+        }
+
+        private List<String> open() {
+            List<String> open = new ArrayList<>(ConvergenceChecks.open(swarm));
+            BudgetWaits.of(service(), swarm.view()).forEach(wait -> open.add(wait.sentence()));
+            List<String> places = user.places("db");
+            if (Set.copyOf(places).size() < places.size() || service().rebalanceUnderWay().isPresent()) {
+                open.add("members are on " + places);
+            }
+            return open;
+        }
+
+        private <T> T any(List<T> all) {
+            return all.get(chance.nextInt(all.size()));
+        }
+
+        private void actAsUser() {
+            Service known = service();
+            String volume = "data-" + chance.nextInt(1, 4);
+            switch (chance.nextInt(13)) {
+                case 0, 1, 2 -> ask(deploy(any(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")), any(List.of(3, 3, 3, 5))));
+                case 3 -> ask(new Command.UpdateService(known.id(), known.meta().version().index(), known.spec(), true, ""));
+                case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
+                case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
+                case 9 -> ask(new Command.RebalanceServices(List.of()));
+                case 10 -> ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
+                default -> ask(user.move(volume, any(swarm.machines())));
+            }
+        }
+
+        private void ask(Command command) {
+            swarm.managers().stream()
+                    .filter(manager -> manager.machine().isUp())
+                    .findFirst()
+                    .ifPresent(manager -> swarm.submit(manager, command, _ -> {}));
+        }
+
+        private void befall() {
+            switch (chance.nextInt(9)) {
+                case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
+                case 2 -> user.live("db").stream().filter(task -> swarm.running().contains(task.id())).findFirst().ifPresent(swarm::kill);
+                case 3 -> swarm.log().transfer();
+                default -> heal();
+            }
+        }
+
+        private void heal() {
+            swarm.heal();
+            swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
+        }
+    }
+}
