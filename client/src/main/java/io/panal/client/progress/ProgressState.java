@@ -5,6 +5,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.core.model.Label;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -58,10 +59,16 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 failure = keepsCompleting(service, place) ? RUNS_ONCE : failure;
             } else if (hasFailed(place)) {
                 lacking.add(place);
-                failure = "a task failed, and its restart policy allows no other";
+                if (failure.isEmpty() && !awaitsUpdate(service, place.getFirst())) {
+                    failure = "a task failed, and its restart policy allows no other";
+                }
             }
         }
-        return new ProgressState(Math.min(running, desired), desired, lacking, running >= desired ? "" : failure);
+        if (running >= desired) {
+            // Tasks that have failed their update with 5xx keep running.
+            failure = service.strings("Spec.Labels").containsKey(Label.UPDATE_MAX_5XX.key()) ? paused(service) : "";
+        }
+        return new ProgressState(Math.min(running, desired), desired, lacking, failure);
     }
 
     /// How many of [#running] have in fact completed, and get no successor; 0 for a job.
@@ -96,6 +103,14 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     /// Whether all wanted tasks run.
     public boolean isDone() {
         return running >= desired && failure.isEmpty();
+    }
+
+    /// Whether the task is from an earlier attempt with the same specification, which the update repeats.
+    private static boolean awaitsUpdate(JsonObject service, JsonObject task) {
+        return service.text("UpdateStatus.State").equals("updating")
+                && service.has("UpdateStatus.StartedAt")
+                && Instant.parse(task.text("CreatedAt"))
+                        .isBefore(Instant.parse(service.text("UpdateStatus.StartedAt")));
     }
 
     private static String paused(JsonObject service) {

@@ -58,4 +58,35 @@ class ProgressStateTest {
         assertThat(standing.isDone()).isEqualTo(isDone);
         assertThat(!standing.failure().isEmpty()).isEqualTo(isLost);
     }
+
+    @ParameterizedTest(name = "{0}, {1}, {2}: {3}")
+    @CsvSource(delimiter = '|', textBlock = """
+            io.panal.update.max-5xx | paused    | 1 a running running   | paused: reason
+            io.panal.update.max-5xx | completed | 1 a running running   | ''
+            other                   | paused    | 1 a running running   | ''
+            other                   | paused    | 1 a shutdown rejected | paused: reason
+            """)
+    void aPausedUpdateFailsIfTasksAreMissingOrAreJudgedByTheirAnswers(
+            String label, String state, String tasks, String failure) throws IOException {
+        JsonObject service = tree("""
+                {"Spec": {"Labels": {"%s": "10%%"}}, "UpdateStatus": {"State": "%s", "Message": "reason"}}
+                """.formatted(label, state));
+
+        assertThat(ProgressState.of(service, tasks(tasks), Set.of("a")).failure())
+                .isEqualTo(failure);
+    }
+
+    @ParameterizedTest(name = "{0}, task of {1}: {2}")
+    @CsvSource({"updating, 09:00, false", "updating, 10:00, true", "completed, 09:00, true"})
+    void aTaskOfAnEarlierAttemptDoesNotFailAnUpdate(String state, String created, boolean isLost) throws IOException {
+        JsonObject service = tree("""
+                {"UpdateStatus": {"State": "%s", "StartedAt": "2026-01-01T10:00:00Z"}}
+                """.formatted(state));
+        JsonObject task = tree("""
+                {"CreatedAt": "2026-01-01T%s:00Z", "DesiredState": "shutdown", "Status": {"State": "rejected"}}
+                """.formatted(created));
+
+        assertThat(!ProgressState.of(service, List.of(task), Set.of()).failure().isEmpty())
+                .isEqualTo(isLost);
+    }
 }
