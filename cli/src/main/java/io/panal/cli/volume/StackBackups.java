@@ -71,17 +71,17 @@ public final class StackBackups {
         List<String> failures = new ArrayList<>();
         for (JsonObject volume : volumes(arguments.operand(0), repository, session)) {
             String name = volume.text("Name");
-            // It has had its turn beside another volume of its task.
-            if (!VolumeCommands.volume(session.engine(), name).text(last).equals(volume.text(last))) {
-                continue;
-            }
-            if (!hasRepository(volume, repository)) {
-                session.err().println("Warning: volume %s names no repository, and is left out.".formatted(name));
-                continue;
-            }
+            String lastId = VolumeCommands.volume(session.engine(), name).text(last);
+            var backup = new VolumeBackup(name, arguments, session, kind);
             try {
-                new VolumeBackup(name, arguments, session, kind)
-                        .run(RequestPath.of(operation, name).with("repository", repository));
+                if (!lastId.equals(volume.text(last))) {
+                    // It has had its turn beside another volume of its task.
+                    backup.await(lastId);
+                } else if (hasRepository(volume, repository)) {
+                    backup.run(RequestPath.of(operation, name).with("repository", repository));
+                } else {
+                    session.err().println("Warning: volume %s names no repository, and is left out.".formatted(name));
+                }
             } catch (RefusedException | CommandFailure failed) {
                 failures.add(name + ": " + failed.getMessage());
             }

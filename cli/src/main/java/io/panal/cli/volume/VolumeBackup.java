@@ -85,6 +85,11 @@ final class VolumeBackup {
 
     void run(RequestPath request) throws CommandFailure, IOException {
         String id = session.engine().post(request, null).text("ID");
+        await(id);
+    }
+
+    /// Waits for the end of a backup or check, and prints its result.
+    void await(String id) throws CommandFailure, IOException {
         Watch.until(
                 session,
                 () -> hasEnded(id),
@@ -151,7 +156,8 @@ final class VolumeBackup {
         if (end.isTrue("IsNearlyEmpty")) {
             session.err()
                     .println(
-                            "Warning: the snapshot has next to no data. Check that the service keeps its data where the volume is mounted. If it has shrunk on purpose, repeat this with --accept-size.");
+                            "Warning: the snapshot of %1$s has next to no data. Check that the service keeps its data where the volume is mounted. If it has shrunk on purpose, run `panal volume backup --accept-size %1$s`."
+                                    .formatted(name));
         }
         if (!end.text("Warning").isEmpty()) {
             session.err().println("Warning: " + end.text("Warning"));

@@ -95,23 +95,19 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         }
         Optional<Backup> newest =
                 all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
-        Optional<Volume.Outcome> last =
-                view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
-        Optional<String> recorded = last.map(Volume.Outcome::result);
+        Optional<String> recorded = lastGood(name).map(Volume.Outcome::result);
         if (requested.isEmpty() && recorded.isPresent()) {
-            if (last.flatMap(Volume.Outcome::size)
-                    .filter(size -> Volume.Size.isShrunken(size.bytes(), size.formerBytes()))
-                    .isPresent()) {
-                throw new HttpRefusal(
-                        409,
-                        "the last backup of volume %1$s has shrunk: name one of `panal volume snapshots %1$s`"
-                                .formatted(name));
-            }
+            refuseShrunken(name, name);
             Backup backup = Backup.among(all, recorded.get())
                     .orElseThrow(() -> new HttpRefusal(
                             404,
                             "the repository lacks snapshot %1$.8s, the last good backup of volume %2$s; a directory stays on the node that made the backup. Give that node with --node, or name one of `panal volume snapshots %2$s`"
                                     .formatted(recorded.get(), name)));
+            for (String other : VolumeClaims.group(name, view).names()) {
+                if (backup.companions().contains(other)) {
+                    refuseShrunken(other, name);
+                }
+            }
             return new Choice(backup, newest.filter(other -> other.time().isAfter(backup.time())));
         }
         return new Choice(
@@ -122,6 +118,22 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                                         : "several other swarms have saved volume %1$s: name one of `panal volume snapshots %1$s`")
                                 .formatted(name))),
                 Optional.empty());
+    }
+
+    private Optional<Volume.Outcome> lastGood(String name) {
+        return view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
+    }
+
+    private void refuseShrunken(String name, String requestedVolume) throws HttpRefusal {
+        if (lastGood(name)
+                .flatMap(Volume.Outcome::size)
+                .filter(size -> Volume.Size.isShrunken(size.bytes(), size.formerBytes()))
+                .isPresent()) {
+            throw new HttpRefusal(
+                    409,
+                    "the last backup of volume %s has shrunk: name one of `panal volume snapshots %s`"
+                            .formatted(name, requestedVolume));
+        }
     }
 
     /// The snapshots that were made at the same moment as one of a volume, by the names of their volumes.
