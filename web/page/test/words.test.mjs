@@ -6,6 +6,7 @@ Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { d
 const { language } = await import('../src/words.js');
 const { Refusal } = await import('../src/server.js');
 const { eventText, reasonOf } = await import('../src/picture/reasons.js');
+const { conditionOf } = await import('../src/picture/states.js');
 
 test("a reason is in the reader's language, or else a quotation", () => {
     for (const [said, en, es] of [
@@ -44,4 +45,11 @@ test('a reason shows the words of JSON, also if that is cut off', () => {
     assert.match(reasonOf('No such image: web ({"errors":[{"code":"DENIED","message":"access denied"}]})'), /web: .access denied.$/);
     assert.match(reasonOf('unhealthy: {"level":"warn","msg":"retrying","error":"deadline exc (dockerexec: unhealthy container)'), /: .retrying: deadline exc.$/);
     assert.match(reasonOf('{"health":false}'), /^.health false.$/);
+    assert.match(reasonOf('{"status":"DOWN","components":{"db":{"status":"DOWN"}}}'), /^.status DOWN, db status DOWN.$/);
+});
+
+test('tasks that never had a container are no crash loop', () => {
+    language.value = 'en';
+    const marks = [3, null].map((exit) => conditionOf(/** @type {ClusterService} */ ({ condition: 'crashing', failures: { task: 'last', exit } }))[1]);
+    assert.deepEqual(marks, ['crash loop', 'cannot start']);
 });

@@ -11,6 +11,7 @@ import { say } from '../words.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
 import { problemCards } from './Problems.js';
+import { markOf } from './Services.js';
 import { byName } from './Table.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
 import { isMissed, looksTroubled, troublesOf } from './troubles.js';
@@ -78,7 +79,7 @@ function Counts({ cluster: { picture, link, isTroubled } }) {
 }
 
 /** Each stack with a square for each of its services. @param {{ cluster: Cluster }} given */
-function Stacks({ cluster: { picture, link, isTroubled } }) {
+function Stacks({ cluster: { picture, link, problems, isTroubled } }) {
     /** @type {Map<string, ClusterService[]>} */
     const stacks = new Map();
     for (const service of [...picture.services.values()].sort(byName)) stacks.set(service.stack, [...(stacks.get(service.stack) ?? []), service]);
@@ -91,7 +92,7 @@ function Stacks({ cluster: { picture, link, isTroubled } }) {
             return html`<li key=${name}>
                 <a class="grow clip" href=${name ? link('stacks', name) : link('services')}>${name || say('dashboard.noStack')}</a>
                 <span class="squares" role="img" aria-label=${say('dashboard.troubledOf', { troubled, all: services.length })}>
-                    ${services.map((service) => html`<i key=${service.id} class=${conditionOf(service)[0]} title=${service.name + ': ' + conditionOf(service)[1]} />`)}
+                    ${services.map((service) => html`<i key=${service.id} class=${markOf(problems, service)[0]} title=${service.name + ': ' + markOf(problems, service)[1]} />`)}
                 </span>
             </li>`;
         })}

@@ -1,9 +1,10 @@
 // The swarm's own list of problems. Only Docker has none, and gets the rules of troubles.js.
 import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
 import { language, say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
-import { looksTroubled, urgencyOf } from './troubles.js';
+import { isCritical, looksTroubled, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 /** @typedef {{ id: string, severity: string, type: string, object: string, name: string, since: string, cause: string, cure: string, follows: string }} Problem */
@@ -17,7 +18,7 @@ export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? sc
 
 /** The swarm speaks English, and puts commands between backticks. @param {string} text */
 const sentence = (text) =>
-    html`<p lang=${language.value === 'en' ? undefined : 'en'}>${(text[0].toUpperCase() + text.slice(1)).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</p>`;
+    html`<p class="verbatim" lang=${language.value === 'en' ? undefined : 'en'}>${(text[0].toUpperCase() + text.slice(1)).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</p>`;
 
 /** @param {Cluster} cluster @param {Problem} problem */
 function linkOf({ link }, { type, object, name }) {
@@ -34,7 +35,7 @@ const effectList = (cluster, effects) =>
     effects.length > 0 &&
     html`<p class="several">
         <span class="soft">${say('dashboard.affects')}</span>
-        ${effects.slice(0, EFFECTS).map((effect) => html`<a key=${effect.id} class=${'mark ' + kindOf(effect)} title=${effect.cause} href=${linkOf(cluster, effect) ?? cluster.link('nodes')}>${effect.name || say('dashboard.managers')}</a>`)}
+        ${effects.slice(0, EFFECTS).map((effect) => html`<a key=${effect.id} class=${'mark ' + kindOf(effect)} title=${effect.cause} href=${linkOf(cluster, effect) ?? cluster.link('nodes')}>${effect.type === 'volume' && html`<${Icon} name="disk" />`}${effect.name || say('dashboard.managers')}</a>`)}
         ${effects.length > EFFECTS && html`<span class="soft">+${effects.length - EFFECTS}</span>`}
     </p>`;
 
@@ -63,6 +64,6 @@ export function problemCards(cluster, problems, detailed) {
 
 /** The card of a service that is in trouble. @param {Cluster} cluster @param {ClusterService} service @param {boolean} [isOnItsPage] */
 export function serviceCard(cluster, service, isOnItsPage) {
-    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} isOnItsPage=${isOnItsPage} />`;
+    if (looksTroubled(service)) return html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} severity=${isCritical(cluster.problems.value, service) ? 'bad' : undefined} isOnItsPage=${isOnItsPage} />`;
     return problemCards(cluster, cluster.problems.value?.problems.filter(({ object }) => object === service.id) ?? [], 0);
 }

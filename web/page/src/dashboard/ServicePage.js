@@ -98,7 +98,7 @@ export function ServicePage({ cluster, name, tab }) {
     return html`<${Page}
         title=${service.name}
         above=${above}
-        mark=${html`<${ServiceMark} service=${service} />`}
+        mark=${html`<${ServiceMark} cluster=${cluster} service=${service} />`}
         actions=${rights.deploys(service.stack) && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
         tabs=${[...shown.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
         fills=${tab === 'logs'}

@@ -6,13 +6,19 @@ import { say } from '../words.js';
 import { imageCell } from './formats.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';
-import { urgencyOf } from './troubles.js';
+import { isCritical, urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
-/** @param {{ service: ClusterService }} given */
-export function ServiceMark({ service }) {
+/** Tasks can be healthy while their clients get errors. @param {Cluster['problems']} problems @param {ClusterService} service @returns {[kind: string, text: string]} */
+export function markOf(problems, service) {
     const [kind, text] = conditionOf(service);
+    return isCritical(problems.value, service) ? ['bad', kind === 'good' ? say('dashboard.failing') : text] : [kind, text];
+}
+
+/** @param {{ cluster: Cluster, service: ClusterService }} given */
+export function ServiceMark({ cluster, service }) {
+    const [kind, text] = markOf(cluster.problems, service);
     return html`<span class=${'mark ' + kind}>${text}</span>`;
 }
 
@@ -24,11 +30,12 @@ export const portsOf = (service) => service.ports.map(({ published, target, prot
 
 /** @param {{ cluster: Cluster, services: ClusterService[], searchable?: boolean }} given */
 export function ServiceTable({ cluster, services, searchable }) {
-    const { link } = cluster;
+    const { link, problems } = cluster;
+    const rank = (/** @type {ClusterService} */ service) => (isCritical(problems.value, service) ? -1 : urgencyOf(service));
     /** @type {import('./Table.js').Column<ClusterService>[]} */
     const columns = [
         { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a href=${link('services', service.name)}>${service.name}</a>` },
-        { label: say('picture.state'), value: urgencyOf, words: (service) => conditionOf(service)[1], cell: (service) => html`<${ServiceMark} service=${service} />` },
+        { label: say('picture.state'), value: rank, words: (service) => markOf(problems, service)[1], cell: (service) => html`<${ServiceMark} cluster=${cluster} service=${service} />` },
         { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
         { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => imageCell(service.image) },
         { label: say('picture.ports'), isMinor: true, value: portsOf },
@@ -37,7 +44,7 @@ export function ServiceTable({ cluster, services, searchable }) {
     if (new Set(services.map((service) => service.stack)).size > 1) {
         columns.splice(3, 0, { label: say('picture.stack'), isMinor: true, value: (service) => service.stack, cell: ({ stack }) => stack && html`<a href=${link('stacks', stack)}>${stack}</a>` });
     }
-    const rows = services.toSorted((one, other) => urgencyOf(one) - urgencyOf(other) || byName(one, other));
+    const rows = services.toSorted((one, other) => rank(one) - rank(other) || byName(one, other));
     return html`<${Table} label=${say('picture.services')} rows=${rows} columns=${columns} keyOf=${(/** @type {ClusterService} */ service) => service.id} empty=${say('picture.noServices')} searchable=${searchable} />`;
 }
 

@@ -20,9 +20,12 @@ export const looksTroubled = (service) => service.condition in CONDITIONS;
  * @returns {(service: ClusterService) => boolean}
  */
 export function troubledBy(list) {
-    const listed = new Set(list?.problems.filter(({ type }) => type === 'service').map(({ object }) => object));
+    const listed = new Set(list?.problems.filter(({ type }) => type === 'service' || type === 'route').map(({ object }) => object));
     return list?.lists ? (service) => listed.has(service.id) : looksTroubled;
 }
+
+/** A route's problem has the id of its service. @param {{ problems: { severity: string, object: string }[] } | undefined} list @param {ClusterService} service */
+export const isCritical = (list, service) => Boolean(list?.problems.some(({ severity, object }) => object === service.id && severity === 'critical'));
 
 /** Sorts services that need an operator before all others. @param {ClusterService} service */
 export const urgencyOf = (service) => (looksTroubled(service) ? WORST_FIRST.indexOf(service.condition) : WORST_FIRST.length);

@@ -25,6 +25,7 @@ addWords({
     'dashboard.showMore': ['Show more ({count} hidden)', 'Mostrar más ({count} sin mostrar)'],
 
     'dashboard.affects': ['Affects', 'Afecta a'],
+    'dashboard.failing': ['failing', 'con fallos'],
     'dashboard.needsYou': ['Needs attention', 'Requiere atención'],
     'dashboard.whatIsWrong': ['What is wrong', 'Qué va mal'],
     'dashboard.askAdministrator': ['It has a problem. Only an administrator can read the cause.', 'Tiene un problema. Solo un administrador puede leer la causa.'],

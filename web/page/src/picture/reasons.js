@@ -111,9 +111,9 @@ const KNOWN = REASONS.map(([said, es, en]) => {
 /** Registries and health checks answer in JSON, which may be cut off. This keeps its values. @param {string} text */
 const withoutJson = (text) =>
     text.replace(/\[?\{\s*"[^"]*"\s*:(?:.*[}\]]|.*)/s, (json) => {
-        const pairs = [...json.matchAll(/"([^"]*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"?|([\w.-]+))/g)].map(([, key, words, plain]) => [key, (words ?? plain).replace(/\\"/g, '"')]);
+        const pairs = [...json.matchAll(/(?:"([^"]*)"\s*:\s*\{\s*)?"([^"]*)"\s*:\s*(?:"((?:[^"\\]|\\.)*)"?|([\w.-]+))/g)].map(([, parent, key, words, plain]) => [key, (words ?? plain).replace(/\\"/g, '"'), parent]);
         const messages = pairs.filter(([key, value]) => value && /^(message|msg|error|reason)$/i.test(key));
-        return messages.length ? messages.map(([, value]) => value).join(': ') : pairs.map((pair) => pair.join(' ')).join(', ');
+        return messages.length ? messages.map(([, value]) => value).join(': ') : pairs.map(([key, value, parent]) => [parent, key, value].filter(Boolean).join(' ')).join(', ');
     });
 
 /** Words that are not the page's own, and may be in another language. @param {string} text */

@@ -56,10 +56,11 @@ const CONDITIONS = {
     scheduled: ['', 'scheduled', 'programado'],
 };
 for (const [key, [, en, es]] of Object.entries(CONDITIONS)) addWords({ ['condition.' + key]: [en, es] });
-addWords({ 'condition.down': ['down', 'caído'] });
+addWords({ 'condition.down': ['down', 'caído'], 'condition.rejected': ['cannot start', 'no arranca'] });
 
 /** How a service is, as the server has decided. @param {ClusterService} service @returns {[kind: string, text: string]} */
-export function conditionOf({ condition, update, running, mode }) {
+export function conditionOf({ condition, update, running, mode, failures }) {
+    if (condition === 'crashing' && failures?.task && failures.exit === null) return ['bad', say('condition.rejected')];
     if (condition === 'degraded' && !running && !mode.endsWith('job')) return ['bad', say('condition.down')];
     const isRollingBack = (condition === 'updating' || condition === 'paused') && update.startsWith('rollback');
     return [CONDITIONS[condition][0], say(isRollingBack ? 'picture.update.' + update : 'condition.' + condition)];

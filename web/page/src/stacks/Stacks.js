@@ -3,7 +3,7 @@ import './words.js';
 import { Missing, Page, Section } from '../dashboard/Page.js';
 import { useAnswer } from '../dashboard/answers.js';
 import { Ago } from '../dashboard/formats.js';
-import { ServiceTable } from '../dashboard/Services.js';
+import { markOf, ServiceTable } from '../dashboard/Services.js';
 import { byName, Table } from '../dashboard/Table.js';
 import { serviceCard } from '../dashboard/Problems.js';
 import { looksTroubled, urgencyOf } from '../dashboard/troubles.js';
@@ -30,8 +30,8 @@ import { NewStack, StackFile } from './StackFile.js';
 const TROUBLES = 4;
 
 /** A stack is as well as its worst service. @param {Cluster} cluster @param {Stack} stack @returns {[kind: string, text: string]} */
-function stateOf({ isTroubled }, { services }) {
-    const kinds = services.map((service) => conditionOf(service)[0]);
+function stateOf({ isTroubled, problems }, { services }) {
+    const kinds = services.map((service) => markOf(problems, service)[0]);
     const troubled = services.filter(isTroubled).length;
     if (troubled) return [kinds.includes('bad') ? 'bad' : 'warn', say('stacks.troubled', { troubled, all: services.length })];
     if (kinds.includes('busy') || services.some(looksTroubled)) return ['busy', say('stacks.changing')];
