@@ -82,10 +82,10 @@ class DisruptionBudgetTest {
     }
 
     @Test
-    void aMemberDoesNotCountWhileItsNodeHasNoSession() {
+    void aMemberDoesNotCountWhileItsHostIsSilent() {
         deploy("etcd:1", DATA);
-        swarm.stopDaemon(third);
-        world.advance(Duration.ofSeconds(2));
+        swarm.crash(third);
+        world.advance(Duration.ofSeconds(3));
         List<Id<Task>> living = swarm.running();
 
         swarm.await(swarm.managers().getFirst(), user.set(second, Node.Availability.DRAIN));

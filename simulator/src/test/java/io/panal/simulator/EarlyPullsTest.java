@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,5 +70,18 @@ class EarlyPullsTest {
         assertThat(swarm.running()).hasSameSizeAs(running).doesNotContainAnyElementsOf(running);
         assertThat(user.places("web")).isSubsetOf(places);
         assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("web"));
+    }
+
+    @Test
+    void whileARefusedImagePausesAnUpdateTheOldVersionIsRestarted() {
+        user.ask(deploy("first", "pause", ONE, ""));
+        user.ask(deploy("next", "pause", ONE, ""));
+
+        for (int more = 0; more < 8; more++) {
+            swarm.kill(user.live("web").getFirst());
+            world.advance(Duration.ofSeconds(30));
+
+            assertThat(swarm.running()).hasSize(1);
+        }
     }
 }

@@ -109,7 +109,9 @@ public final class StackBackups {
                                                 .collect(Collectors.joining(","))),
                         null);
         Set<String> ids = new HashSet<>(Set.of(VolumeRestore.announce(first.getKey(), begun, session)));
-        begun.trees("Others").forEach(other -> ids.add(VolumeRestore.announce(other.text("Name"), other, session)));
+        for (JsonObject other : begun.trees("Others")) {
+            ids.add(VolumeRestore.announce(other.text("Name"), other, session));
+        }
         for (JsonObject volume : volumes(arguments.operand(0), arguments.text("from"), session)) {
             String name = volume.text("Name");
             if (ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID"))) {

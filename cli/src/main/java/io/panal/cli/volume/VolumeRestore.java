@@ -57,7 +57,7 @@ final class VolumeRestore {
     }
 
     /// @return the transfer's id
-    static String announce(String name, JsonObject begun, Session session) {
+    static String announce(String name, JsonObject begun, Session session) throws IOException {
         List<String> others = begun.texts("Companions");
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
@@ -72,6 +72,14 @@ final class VolumeRestore {
                     .println(
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
                                     .formatted(begun.text("Newer.ID"), SnapshotRows.time(begun.tree("Newer")), name));
+        }
+        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        if (!volume.text("LastCheck.Error").isEmpty()
+                && !volume.text("LastGoodCheck.Snapshot").equals(begun.text("Snapshot.ID"))) {
+            session.out().flush();
+            session.err()
+                    .println("Warning: the last check of a backup of %1$s failed: %2$s. `panal volume snapshots %1$s` lists earlier ones."
+                            .formatted(name, volume.text("LastCheck.Error")));
         }
         for (String secret : begun.texts("ChangedSecrets")) {
             session.out().flush();

@@ -74,6 +74,13 @@ public final class Pulls {
         return task.status().pull().filter(pull -> pull.id().equals(service.updateId()));
     }
 
+    /// Whether a lost task's successor gets its revision, because the update has paused for lack of the new image.
+    static boolean keepsRevision(Task lost, Service service, View view) {
+        return service.isPaused()
+                && !lost.origin().revision().equals(service.revision())
+                && view.failuresOf(service.revision()).stream().anyMatch(task -> task.status().isFailedPull());
+    }
+
     /// The task that Docker would show after this failure.
     static Task rejection(Task old, TaskStatus.Pull failure, Service service, Turn turn) {
         return Tasks.inSlot(turn, service, Slot.Key.of(old), TaskState.SHUTDOWN)

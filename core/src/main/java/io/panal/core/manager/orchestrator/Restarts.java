@@ -113,10 +113,10 @@ final class Restarts {
         // The delay applies only after a failure. A task that lost its node has not failed.
         Instant start =
                 hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes)) : turn.now();
-        Task replacement = Tasks.inSlot(turn, service, slot.key(), TaskState.READY)
-                .startingAfter(start)
-                .restartedAt(history(service, lost), crashes);
-        plan.put(replacement);
+        Task replacement = Pulls.keepsRevision(lost, service, view)
+                ? Tasks.like(lost, turn)
+                : Tasks.inSlot(turn, service, slot.key(), TaskState.READY);
+        plan.put(replacement.startingAfter(start).restartedAt(history(service, lost), crashes));
         plan.askAt(start);
     }
 

@@ -10,6 +10,12 @@ import io.panal.core.model.TaskState;
 final class Tasks {
     private Tasks() {}
 
+    /// Creates a task like an earlier one, which is to start when that has ended.
+    static Task like(Task lost, Turn turn) {
+        Task task = Task.created(turn.newId(), lost.origin(), TaskState.READY, turn.now());
+        return lost.isGlobal() ? task.boundTo(lost.nodeId().orElseThrow()) : task;
+    }
+
     /// Creates a task of the service's present revision.
     static Task inSlot(Turn turn, Service service, Slot.Key slot, TaskState desired) {
         var origin = new Task.Origin(service.id(), slot.number(), service.revision(), slot.iteration());
