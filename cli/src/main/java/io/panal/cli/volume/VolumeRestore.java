@@ -57,7 +57,7 @@ final class VolumeRestore {
     }
 
     /// @return the transfer's id
-    static String announce(String name, JsonObject begun, Session session) throws IOException {
+    static String announce(String name, JsonObject begun, Session session) throws CommandFailure, IOException {
         List<String> others = begun.texts("Companions");
         session.out()
                 .println("Restoring snapshot %s of %s into %s%s."
