@@ -25,8 +25,8 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      #L labels:
-      #L   io.panal.max-unavailable: "1"
+      labels:
+        io.panal.max-unavailable: "1"
 
 volumes:
   data:

@@ -24,7 +24,7 @@ services:
       replicas: 3
       placement: {max_replicas_per_node: 1}
       labels:
-        #L io.panal.max-unavailable: "1"
+        io.panal.max-unavailable: "1"
         io.panal.pre-stop: bash /member.sh hand-over
 
   sentinel:
@@ -38,8 +38,8 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      #L labels:
-      #L   io.panal.max-unavailable: "1"
+      labels:
+        io.panal.max-unavailable: "1"
 
 volumes:
   data:

@@ -71,17 +71,17 @@ public final class StackBackups {
         List<String> failures = new ArrayList<>();
         for (JsonObject volume : volumes(arguments.operand(0), repository, session)) {
             String name = volume.text("Name");
-            // It has had its turn beside another volume of its task.
-            if (!VolumeCommands.volume(session.engine(), name).text(last).equals(volume.text(last))) {
-                continue;
-            }
-            if (!hasRepository(volume, repository)) {
-                session.err().println("Warning: volume %s names no repository, and is left out.".formatted(name));
-                continue;
-            }
+            String lastId = VolumeCommands.volume(session.engine(), name).text(last);
+            var backup = new VolumeBackup(name, arguments, session, kind);
             try {
-                new VolumeBackup(name, arguments, session, kind)
-                        .run(RequestPath.of(operation, name).with("repository", repository));
+                if (!lastId.equals(volume.text(last))) {
+                    // It has had its turn beside another volume of its task.
+                    backup.await(lastId);
+                } else if (hasRepository(volume, repository)) {
+                    backup.run(RequestPath.of(operation, name).with("repository", repository));
+                } else {
+                    session.err().println("Warning: volume %s names no repository, and is left out.".formatted(name));
+                }
             } catch (RefusedException | CommandFailure failed) {
                 failures.add(name + ": " + failed.getMessage());
             }
@@ -109,7 +109,9 @@ public final class StackBackups {
                                                 .collect(Collectors.joining(","))),
                         null);
         Set<String> ids = new HashSet<>(Set.of(VolumeRestore.announce(first.getKey(), begun, session)));
-        begun.trees("Others").forEach(other -> ids.add(VolumeRestore.announce(other.text("Name"), other, session)));
+        for (JsonObject other : begun.trees("Others")) {
+            ids.add(VolumeRestore.announce(other.text("Name"), other, session));
+        }
         for (JsonObject volume : volumes(arguments.operand(0), arguments.text("from"), session)) {
             String name = volume.text("Name");
             if (ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID"))) {
