@@ -2,25 +2,16 @@ package io.panal.containers.lifecycle;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.containers.logs.LogQuery;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.Owner;
-import io.panal.core.agent.TaskRequests;
-import io.panal.core.host.CreateContainer;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// Runs the hooks that run in a task's container: `post_start` and `pre_stop`.
 public final class ContainerHooks {

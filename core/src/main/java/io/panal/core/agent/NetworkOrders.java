@@ -195,7 +195,8 @@ public record NetworkOrders(
         }
 
         Balanced withBackends(List<Backend> others) {
-            return new Balanced(id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);
+            return new Balanced(
+                    id, name, aliases, vip, others, ports, routes, authPorts, awaitsTask, counted, scope, slotNames);
         }
 
         public boolean maySleep() {

@@ -115,7 +115,8 @@ final class Changed {
                             .virtualIps()
                             .forEach(vip -> in(vip.networkId()).services().add(service.id()));
                     if (!Attachments.hasVirtualIps(service.spec())) {
-                        Attachments.namedBy(service.spec(), view).forEach(network -> in(network).services().add(service.id()));
+                        Attachments.namedBy(service.spec(), view)
+                                .forEach(network -> in(network).services().add(service.id()));
                     }
                     if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)) {
                         routesOf(service, view);

@@ -1,8 +1,8 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.panal.core.codec.Codec;
@@ -134,7 +134,10 @@ public record ServiceExtensions(
 
         private Hooks endingWith(String shellCommand) {
             var last = new Hook(List.of("/bin/sh", "-c", shellCommand), "", false, "", List.of(), "", false);
-            return new Hooks(preStart, postStart, Stream.concat(preStop.stream(), Stream.of(last)).toList());
+            return new Hooks(
+                    preStart,
+                    postStart,
+                    Stream.concat(preStop.stream(), Stream.of(last)).toList());
         }
 
         public Hooks startingWith(List<Hook> other) {

@@ -2,7 +2,6 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.agent.Report;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
@@ -10,7 +9,6 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberRestartsTest {
@@ -29,11 +27,14 @@ class MemberRestartsTest {
                 FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
                 node.crashTask(task.id(), cluster.now);
                 cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
-                cluster.advance(Duration.ofSeconds(2));
+                cluster.advance(Duration.ofSeconds(1));
             }
             assertThat(cluster.running(id)).isEmpty();
-            assertThat(cluster.live(id).stream().map(task -> task.pace().startAfter()).distinct()).hasSize(1);
-            assertThat(cluster.advance(Duration.ofSeconds(3)).running(id)).hasSize(2);
+            assertThat(cluster.live(id).stream()
+                            .map(task -> task.pace().startAfter())
+                            .distinct())
+                    .hasSize(1);
+            assertThat(cluster.advance(Duration.ofSeconds(5)).running(id)).hasSize(2);
         }
     }
 }

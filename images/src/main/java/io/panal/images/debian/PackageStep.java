@@ -107,7 +107,8 @@ sealed interface PackageStep {
     private static void linkAll(Path root, String at, String glob) throws IOException {
         PathMatcher pattern = root.getFileSystem().getPathMatcher("glob:" + glob);
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.map(root::relativize).filter(pattern::matches).toList()) {
+            for (Path file :
+                    files.map(root::relativize).filter(pattern::matches).toList()) {
                 link(root.resolve(at + "/" + file.getFileName()), "/" + file);
             }
         }

@@ -124,7 +124,7 @@ final class LocalTasks implements Closeable {
                         servers,
                         named.isEmpty() && plan.hasOutsideAccess(),
                         plan.task().names().stack(),
- resolver.searchDomains(plan.task().names().search())));
+                        resolver.searchDomains(plan.task().names().search())));
     }
 
     private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {

@@ -132,9 +132,7 @@ public final class DnsMessage {
     /// @param datagram whether the response must fit into a datagram; it is truncated and marked if it does not
     public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
-        List<InetAddress> fitting = addresses.stream()
-                .filter(this::asksFor)
-                .toList();
+        List<InetAddress> fitting = addresses.stream().filter(this::asksFor).toList();
         int room = datagram ? Math.max(0, limitBytes - questionEnd) / (12 + length) : 0xffff / (12 + length);
         boolean cut = fitting.size() > room;
         List<InetAddress> given = cut ? fitting.subList(0, room) : fitting;

@@ -248,13 +248,19 @@ public final class NameTable {
         Predicate<NameScope> isSeen = isOf(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
         return ServiceNames.TASKS_OF_SERVICE.matcher(name).matches()
                 || isOfTasks(name, networkIds, stack)
-                || (!name.contains(".") && zones(networkIds).anyMatch(zone -> zone.services().seen(name, isSeen).findAny().isPresent()));
+                || (!name.contains(".")
+                        && zones(networkIds)
+                                .anyMatch(zone -> zone.services()
+                                        .seen(name, isSeen)
+                                        .findAny()
+                                        .isPresent()));
     }
 
     /// See [ServiceNames#isOfTasks].
     boolean isOfTasks(String name, List<String> networkIds, Optional<String> stack) {
         return zones(networkIds)
-                .anyMatch(zone -> Stream.of(name, zone.bare(name)).anyMatch(form -> zone.services().isOfTasks(form, isOf(stack))));
+                .anyMatch(zone -> Stream.of(name, zone.bare(name))
+                        .anyMatch(form -> zone.services().isOfTasks(form, isOf(stack))));
     }
 
     private Stream<Zone> zones(List<String> networkIds) {
@@ -263,7 +269,9 @@ public final class NameTable {
 
     /// Of the known networks, only the ingress network has no zone.
     private long countWithNames(List<String> networkIds) {
-        return networkIds.stream().filter(id -> zones.containsKey(id) || !networks.contains(id)).count();
+        return networkIds.stream()
+                .filter(id -> zones.containsKey(id) || !networks.contains(id))
+                .count();
     }
 
     /// Whether a network is known, and no ready task in it has this name of a service.

@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Pattern;
 
 /// The DNS server of all tasks, at 127.0.0.11 in each of their namespaces.
 ///
@@ -100,12 +99,15 @@ public final class Resolver implements Closeable {
                 search.denied(query.name());
                 return Optional.of(query.noSuchName());
             }
-            Optional<String> bare = search.without(query.name()).filter(name -> table.isOfTasks(name, networkIds, stack)).findFirst();
+            Optional<String> bare = search.without(query.name())
+                    .filter(name -> table.isOfTasks(name, networkIds, stack))
+                    .findFirst();
             if (bare.isEmpty()) {
                 return Optional.empty();
             }
             // A client appends a domain only after it has got no address. Otherwise it means a host outside.
-            List<InetAddress> found = table.addresses(bare.get(), networkIds, stack).orElse(List.of());
+            List<InetAddress> found =
+                    table.addresses(bare.get(), networkIds, stack).orElse(List.of());
             if (found.isEmpty()) {
                 return Optional.of(query.noSuchName());
             }
@@ -333,7 +335,9 @@ public final class Resolver implements Closeable {
         }
         NameTable table = names;
         if (query.type() == DnsMessage.TYPE_PTR) {
-            return table.nameOf(query.name(), client.networkIds()).map(query::response).or(() -> client.denial(query, table));
+            return table.nameOf(query.name(), client.networkIds())
+                    .map(query::response)
+                    .or(() -> client.denial(query, table));
         }
         return client.links().stream()
                 .filter(link -> link.name().equalsIgnoreCase(query.name()))

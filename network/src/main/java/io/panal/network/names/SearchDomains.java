@@ -32,7 +32,9 @@ public final class SearchDomains {
     }
 
     private Stream<String> withoutOne(String name) {
-        return suffixes.stream().filter(name::endsWith).map(suffix -> name.substring(0, name.length() - suffix.length()));
+        return suffixes.stream()
+                .filter(name::endsWith)
+                .map(suffix -> name.substring(0, name.length() - suffix.length()));
     }
 
     /// Notes that a search may begin. The name may get an address before it ends.

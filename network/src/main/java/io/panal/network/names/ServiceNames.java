@@ -76,8 +76,9 @@ record ServiceNames(
     boolean isOfTasks(String name, Predicate<NameScope> isSeen) {
         Matcher task = TASK.matcher(name);
         return (task.matches() && seen(task.group(1), isSeen).findAny().isPresent())
-                || seen(name, isSeen).anyMatch(answer -> TASKS_OF_SERVICE.matcher(name).matches()
-                        || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
+                || seen(name, isSeen)
+                        .anyMatch(answer -> TASKS_OF_SERVICE.matcher(name).matches()
+                                || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
     }
 
     Stream<Answer> seen(String name, Predicate<NameScope> isSeen) {
@@ -120,8 +121,8 @@ record ServiceNames(
     }
 
     private static void add(Map<String, Set<InetAddress>> result, String name, List<InetAddress> addresses) {
-            result.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
-                    .addAll(addresses);
+        result.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
+                .addAll(addresses);
     }
 
     private static Map<InetAddress, String> nameByAddress(OverlayNetwork.Service service) {

@@ -111,7 +111,12 @@ public record OverlayNetwork(
     /// @param scope empty for an administrator's service, whose names everybody resolves
     /// @param slotNames the host names of its slots, with or without a task
     public record Service(
-            String name, List<String> aliases, List<String> vips, List<Backend> backends, Optional<NameScope> scope, List<String> slotNames) {
+            String name,
+            List<String> aliases,
+            List<String> vips,
+            List<Backend> backends,
+            Optional<NameScope> scope,
+            List<String> slotNames) {
         public Service(String name, List<String> aliases, List<String> vips, List<Backend> backends) {
             this(name, aliases, vips, backends, Optional.empty(), List.of());
         }

@@ -121,7 +121,8 @@ class NameTableTest {
                 List.of(chosen),
                 List.of(),
                 List.of(new OverlayNetwork.Backend("10.0.0." + number, names)),
-                Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)), List.of());
+                Optional.of(new NameScope(name.substring(0, name.indexOf('_')), ownsNetwork)),
+                List.of());
     }
 
     @ParameterizedTest(name = "stack {0} in {1} asks for {2}")
@@ -177,9 +178,22 @@ class NameTableTest {
     }
 
     @ParameterizedTest(name = "stack {0} asks for {1}")
-    @CsvSource({"shop, db-1, true", "shop, db-1.six, true", "shop, db, true", "shop, example.test, false", "blog, db-1, false", "blog, db, false"})
+    @CsvSource({
+        "shop, db-1, true",
+        "shop, db-1.six, true",
+        "shop, db, true",
+        "shop, example.test, false",
+        "blog, db-1, false",
+        "blog, db, false"
+    })
     void aServiceWithoutTasksReservesNamesOnlyInItsStack(String stack, String name, boolean isReserved) {
-        var stopped = new OverlayNetwork.Service("shop_db", List.of("db", "example.test"), List.of(), List.of(), Optional.of(new NameScope("shop", false)), List.of("db-1"));
+        var stopped = new OverlayNetwork.Service(
+                "shop_db",
+                List.of("db", "example.test"),
+                List.of(),
+                List.of(),
+                Optional.of(new NameScope("shop", false)),
+                List.of("db-1"));
         NameTable names = NameTable.EMPTY.next(List.of(overlay(List.of(stopped))), List.of(), List.of());
 
         assertThat(names.isReserved(name, ON_IT, Optional.of(stack))).isEqualTo(isReserved);

@@ -45,7 +45,16 @@ class ResolverTest {
     private Resolver.Sockets task(String id) throws IOException {
         Resolver.Sockets sockets = Resolver.Sockets.openHere();
         resolver.serve(
-                id, new Resolver.Client(sockets, List.of(), List.of(), Map.of(), List.of(), false, Optional.empty(), new SearchDomains(List.of())));
+                id,
+                new Resolver.Client(
+                        sockets,
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        List.of(),
+                        false,
+                        Optional.empty(),
+                        new SearchDomains(List.of())));
         return sockets;
     }
 

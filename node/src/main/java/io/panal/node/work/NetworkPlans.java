@@ -143,7 +143,7 @@ final class NetworkPlans {
                                 .map(ip -> new OverlayNetwork.Backend(ip, names(backend))))
                         .toList(),
                 service.scope(),
- service.slotNames());
+                service.slotNames());
     }
 
     /// Whether a virtual address of IPv6 would lead to none of its tasks.
@@ -162,7 +162,7 @@ final class NetworkPlans {
                         .map(ip -> new OverlayNetwork.Backend(ip, List.of(names.getFirst())))
                         .toList(),
                 container.scope(),
- List.of());
+                List.of());
     }
 
     /// The task's own name comes first, because reverse lookups return it.

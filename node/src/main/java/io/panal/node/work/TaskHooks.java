@@ -1,11 +1,7 @@
 package io.panal.node.work;
 
-import static java.lang.System.Logger.Level.WARNING;
-
 import io.panal.containers.lifecycle.ContainerHooks;
 import io.panal.containers.lifecycle.Containers;
-import io.panal.containers.lifecycle.ExecPlan;
-import io.panal.containers.lifecycle.Execution;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
@@ -15,12 +11,10 @@ import io.panal.core.agent.TaskRequests;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
-import io.panal.kernel.time.Deadline;
 import io.panal.node.host.ContainerCreation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +60,8 @@ final class TaskHooks {
             refuseAbandoned(task.id());
             int code = containers.await(plan.id());
             if (code != 0) {
-                throw ContainerHooks.failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
+                throw ContainerHooks.failed(
+                        "pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
             }
         } finally {
             containers.removeWithVolumes(plan.id(), true);

@@ -495,7 +495,8 @@ public final class TaskWork implements AutoCloseable {
     /// The agent learns of the end through the container's event. A container that no longer exists counts as
     /// ended.
     private void stop(Id<Task> task, String container, String signal, Duration grace) {
-        Interrupts.runOrReturn(() -> stopContainer(task, container, signal, new ContainerHooks(containers).beforeStop(container, grace)));
+        Interrupts.runOrReturn(() ->
+                stopContainer(task, container, signal, new ContainerHooks(containers).beforeStop(container, grace)));
     }
 
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {

@@ -115,13 +115,17 @@ class GaleraIT {
     @Test
     @Order(6)
     void theGuidesCommandsStartItAfterAPowerCutOfEverything() throws IOException {
-        String[] blocks = Files.readString(Guide.page("guides/galera.md")).split("## Start again", 2)[1].split("```(bash)?", -1);
+        String[] blocks = Files.readString(Guide.page("guides/galera.md"))
+                .split("## Start again", 2)[1]
+                .split("```(bash)?", -1);
         client.during("a power cut of all", () -> {
             swarm.place().machine("kill", "one", "two", "three").must();
             swarm.place().machine("start", "one", "two", "three").must();
             var byPosition = new TreeMap<Long, String>();
             for (String machine : ApplicationSwarm.MACHINES) {
-                String line = Eventually.holds("a position", () -> swarm.place().inside(machine, blocks[1]), Ran::isWell).must();
+                String line = Eventually.holds(
+                                "a position", () -> swarm.place().inside(machine, blocks[1]), Ran::isWell)
+                        .must();
                 byPosition.put(Long.valueOf(line.substring(line.lastIndexOf(':') + 1)), machine);
             }
             swarm.place().inside(byPosition.lastEntry().getValue(), blocks[3]).must();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -13,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// What the members of a cluster need to find each other, with the stock client. The hosts' DNS server never answers.
+/// What the members of a cluster need to find each other, with the stock client. The hosts' DNS server never
+/// answers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemberNamesIT {
@@ -37,7 +37,9 @@ class MemberNamesIT {
     }
 
     private List<String> lookUp(String names) {
-        return shell("docker exec witness getent hosts %s || true".formatted(names)).lines().toList();
+        return shell("docker exec witness getent hosts %s || true".formatted(names))
+                .lines()
+                .toList();
     }
 
     @Test
@@ -48,17 +50,20 @@ class MemberNamesIT {
                   --hostname 'db-{{.Task.Slot}}' --health-cmd 'hostname | grep 1' --health-start-period 1h redis:7""");
         Eventually.asserted(() -> {
             assertThat(lookUp("tasks.www")).hasSize(1);
-            assertThat(lookUp("all-tasks.www all-tasks.site all-tasks.www.back")).hasSize(9);
+            assertThat(lookUp("all-tasks.www all-tasks.site all-tasks.www.back"))
+                    .hasSize(9);
         });
         assertThat(lookUp("db-1 db-2 db-3.back")).hasSize(3);
 
         shell(": >/run/queries; docker service scale -d www=0");
         Eventually.asserted(() -> assertThat(lookUp("all-tasks.www")).isEmpty());
-        assertThat(lookUp("db-1 DB-2.back db-3.corp.test www.1.%s 10.9.0.200".formatted("x".repeat(25)))).isEmpty();
+        assertThat(lookUp("db-1 DB-2.back db-3.corp.test www.1.%s 10.9.0.200".formatted("x".repeat(25))))
+                .isEmpty();
         assertThat(shell("cat /run/queries")).doesNotContainIgnoringCase("db-", "tasks", "xxx", "arpa");
 
         shell("for name in www.corp.test db-1.other.test db-77; do docker exec -d witness getent hosts $name; done");
-        Eventually.asserted(() -> assertThat(shell("cat /run/queries")).contains("'\\x03www\\x04corp", "other", "db-77"));
+        Eventually.asserted(
+                () -> assertThat(shell("cat /run/queries")).contains("'\\x03www\\x04corp", "other", "db-77"));
     }
 
     /// The hook lets the witness send a key to its task, by the slot's name.
@@ -89,7 +94,8 @@ class MemberNamesIT {
     /// @return the node of the next task
     private String awaitHooks(int count) {
         Eventually.is("hooks", Integer.toString(count), this::hooks);
-        return Eventually.holds("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1).getFirst();
+        return Eventually.holds("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1)
+                .getFirst();
     }
 
     /// The check has no start period, so a member without a majority is killed again and again.
@@ -109,7 +115,8 @@ class MemberNamesIT {
         shell(etcdctl + "put row kept");
 
         swarm.place().machine("kill", "two", "three").must();
-        Eventually.asserted(() -> assertThat(swarm.panal("service ps --no-trunc -f node=one etcd").lines())
+        Eventually.asserted(() -> assertThat(
+                        swarm.panal("service ps --no-trunc -f node=one etcd").lines())
                 .filteredOn(line -> line.contains("unhealthy"))
                 .hasSizeGreaterThan(1));
         swarm.place().machine("start", "two").must();

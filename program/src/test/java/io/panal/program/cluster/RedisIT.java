@@ -3,7 +3,6 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,7 +16,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RedisIT {
-    private static final String PRIMARY = "redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name main | head -1";
+    private static final String PRIMARY =
+            "redis-cli -h sentinel -p 26379 sentinel get-master-addr-by-name main | head -1";
 
     private ApplicationSwarm swarm;
     private CountingClient client;
@@ -31,11 +31,17 @@ class RedisIT {
         swarm.secret("redis_password", "secret");
         swarm.deploy("redis", "redis", Map.of());
         swarm.place()
-                .docker("one", "run -d --restart always --stop-signal KILL --network redis_default redis:7 sleep 99999".split(" "))
+                .docker(
+                        "one",
+                        "run -d --restart always --stop-signal KILL --network redis_default redis:7 sleep 99999"
+                                .split(" "))
                 .must();
         client = new CountingClient(
                 this::write,
-                () -> inClient("redis-cli -h $(%s) smembers rows".formatted(PRIMARY)).out().lines().toList());
+                () -> inClient("redis-cli -h $(%s) smembers rows".formatted(PRIMARY))
+                        .out()
+                        .lines()
+                        .toList());
     }
 
     private Ran write(int row) {
@@ -46,19 +52,24 @@ class RedisIT {
 
     private Ran inClient(String script) {
         return swarm.place()
-                .inside("one", "REDISCLI_AUTH=secret timeout 5 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script));
+                .inside(
+                        "one",
+                        "REDISCLI_AUTH=secret timeout 5 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'"
+                                .formatted(script));
     }
 
     private String nodeOfPrimary() {
         String slot = inClient(PRIMARY).must().replace("redis-", "");
-        return swarm.panal("service ps -f desired-state=running -f name=redis_server.%s --format {{.Node}} redis_server".formatted(slot));
+        return swarm.panal("service ps -f desired-state=running -f name=redis_server.%s --format {{.Node}} redis_server"
+                .formatted(slot));
     }
 
     private void awaitMembers(int count) {
         Eventually.asserted(() -> {
             assertThat(swarm.nodesOf("redis_server")).hasSize(count);
             assertThat(swarm.nodesOf("redis_sentinel")).hasSize(count);
-            assertThat(inClient("redis-cli -h $(%s) info replication".formatted(PRIMARY)).out())
+            assertThat(inClient("redis-cli -h $(%s) info replication".formatted(PRIMARY))
+                            .out())
                     .contains("role:master", "connected_slaves:" + (count - 1));
         });
     }
@@ -80,7 +91,10 @@ class RedisIT {
     void clear() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
-            System.out.println(swarm.place().panal("one", "stack", "ps", "--no-trunc", "redis").said() + log());
+            System.out.println(swarm.place()
+                            .panal("one", "stack", "ps", "--no-trunc", "redis")
+                            .said()
+                    + log());
         }
     }
 

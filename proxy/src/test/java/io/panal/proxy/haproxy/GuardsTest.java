@@ -168,7 +168,9 @@ class GuardsTest {
                         resolver.resolve(spec, users).routes(),
                         List.of(1, 8080),
                         replaced.contains(spec.name()),
-                        counted, Optional.empty(), List.of()))
+                        counted,
+                        Optional.empty(),
+                        List.of()))
                 .toList();
         counter.traffic().follow(balanced);
         haproxy.match(Sites.of(

@@ -326,8 +326,13 @@ final class Mesh {
     private static boolean isHandingOver(Task task, View view) {
         return task.status().state().compareTo(TaskState.STARTING) >= 0
                 && view.revisions().find(task.origin().revision()).stream()
-                        .anyMatch(revision -> revision.spec().containerSpec().filter(ContainerSpec::namesSlots).isPresent()
-                                || revision.extensions().stream().anyMatch(more -> !more.hooks().preStop().isEmpty()));
+                        .anyMatch(revision -> revision.spec()
+                                        .containerSpec()
+                                        .filter(ContainerSpec::namesSlots)
+                                        .isPresent()
+                                || revision.extensions().stream()
+                                        .anyMatch(
+                                                more -> !more.hooks().preStop().isEmpty()));
     }
 
     /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the
@@ -354,7 +359,8 @@ final class Mesh {
     }
 
     private boolean hasOnlyNames(Service service, View view) {
-        return !Attachments.hasVirtualIps(service.spec()) && Attachments.namedBy(service.spec(), view).contains(network.id());
+        return !Attachments.hasVirtualIps(service.spec())
+                && Attachments.namedBy(service.spec(), view).contains(network.id());
     }
 
     private Balanced balanced(Service service, List<Route> routes, View view) {

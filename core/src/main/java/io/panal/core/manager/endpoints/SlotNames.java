@@ -1,10 +1,9 @@
 package io.panal.core.manager.endpoints;
 
 import io.panal.core.model.ContainerSpec;
-import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Task;
+import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.TaskTemplate;
 import io.panal.core.store.View;
 import java.util.List;
@@ -26,12 +25,17 @@ final class SlotNames {
             return List.of();
         }
         // Members remember one that a scale-down has removed, and the remaining slots may have any numbers.
-        int count = Math.max(slots(service.spec()), service.previousSpec().map(SlotNames::slots).orElse(0));
+        int count = Math.max(
+                slots(service.spec()),
+                service.previousSpec().map(SlotNames::slots).orElse(0));
         int highest = count >= SLOTS_MAX
                 ? count
-                : view.tasksOf(service.id()).stream().mapToInt(task -> task.origin().slot()).reduce(count, Math::max);
+                : view.tasksOf(service.id()).stream()
+                        .mapToInt(task -> task.origin().slot())
+                        .reduce(count, Math::max);
         return IntStream.rangeClosed(1, Math.min(highest, SLOTS_MAX))
-                .mapToObj(slot -> TaskTemplate.ofSlot(service, slot).hostname(container.get().hostname()))
+                .mapToObj(slot -> TaskTemplate.ofSlot(service, slot)
+                        .hostname(container.get().hostname()))
                 .takeWhile(Optional::isPresent)
                 .flatMap(Optional::stream)
                 .toList();
@@ -39,8 +43,8 @@ final class SlotNames {
 
     private static int slots(ServiceSpec spec) {
         if (spec.mode() instanceof Mode.Replicated replicated) {
-long count = replicated.replicas().orElse(1L);
- return count == 0 ? SLOTS_OF_STOPPED : Math.clamp(count, 0, SLOTS_MAX);
+            long count = replicated.replicas().orElse(1L);
+            return count == 0 ? SLOTS_OF_STOPPED : Math.clamp(count, 0, SLOTS_MAX);
         }
         return 0;
     }

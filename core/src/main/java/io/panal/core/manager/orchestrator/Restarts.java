@@ -7,8 +7,8 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec.RestartPolicy.Condition;
 import io.panal.core.model.TaskSpec.RestartPolicy;
+import io.panal.core.model.TaskSpec.RestartPolicy.Condition;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -29,7 +29,8 @@ final class Restarts {
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
 
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(1);
-    /// Ends a member's backoff at 6.4 seconds: its failures may be those of the others, which need it when they return.
+    /// Ends a member's backoff at 6.4 seconds: its failures may be those of the others, which need it when they
+    /// return.
     private static final int MEMBER_CRASHES_MAX = 7;
     /// More than a quorum has with its history, and few enough to read for each failure.
     private static final int MEMBER_TASKS_MAX = 256;
@@ -118,7 +119,8 @@ final class Restarts {
         Instant start =
                 hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes)) : turn.now();
         if (lost.status().state() == TaskState.FAILED && mayNeedQuorum(service)) {
-            start = startWithOthers(service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
+            start = startWithOthers(
+                    service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }
         Task replacement = Pulls.keepsRevision(lost, service, view)
                 ? Tasks.like(lost, turn)
@@ -128,8 +130,10 @@ final class Restarts {
     }
 
     private static boolean mayNeedQuorum(Service service) {
-        return service.spec().maxUnavailable().isPresent() || service.spec().taskTemplate().containerSpec().stream()
-                .anyMatch(container -> container.namesSlots() && container.healthcheck().isPresent());
+        return service.spec().maxUnavailable().isPresent()
+                || service.spec().taskTemplate().containerSpec().stream()
+                        .anyMatch(container -> container.namesSlots()
+                                && container.healthcheck().isPresent());
     }
 
     /// Members that fail without each other could take turns for ever, so one starts with the next that waits.
