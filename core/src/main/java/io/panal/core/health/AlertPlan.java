@@ -32,6 +32,8 @@ public final class AlertPlan {
     private static final Duration RESOLVE_DELAY = Duration.ofSeconds(10);
     /// A new leader knows every node's state only after this time.
     private static final Duration SETTLING_TIME = Duration.ofSeconds(35);
+    /// A new leader counts requests from zero, and a quiet route has few.
+    private static final Duration ROUTE_SETTLING_TIME = Duration.ofMinutes(2);
     /// Alertmanager forgets an alert that is not repeated.
     static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
@@ -96,8 +98,9 @@ public final class AlertPlan {
         }
         List<AlertMessage> repetitions = new ArrayList<>();
         for (Problem problem : open.values()) {
-            Duration seenAt = lastSeen.getOrDefault(
-                    problem.id(), began.plus(SETTLING_TIME).minus(RESOLVE_DELAY));
+            Duration settling = problem.kind() == Kind.ROUTES ? ROUTE_SETTLING_TIME : SETTLING_TIME;
+            Duration seenAt =
+                    lastSeen.getOrDefault(problem.id(), began.plus(settling).minus(RESOLVE_DELAY));
             Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPEAT_INTERVAL)));
             if (now.minus(seenAt).compareTo(RESOLVE_DELAY) >= 0) {
                 due.add(new AlertMessage(List.of(), List.of(asEnded(problem, problems)), List.of(), consequences));

@@ -94,6 +94,16 @@ class AlertPlanTest {
     }
 
     @Test
+    void aNewLeaderResolvesNoRouteBeforeItHasCountedItsRequests() {
+        during(40, Problem.of(WAITS.object(), Condition.critical(Kind.ROUTES, "5xx", "")));
+        receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
+        plan = new AlertPlan(receiver, now);
+
+        assertThat(during(110)).isEmpty();
+        assertThat(during(20)).containsExactly("-5xx");
+    }
+
+    @Test
     void aConditionIsNotResolvedBecauseItsNodeIsSilent() {
         during(40, FULL);
 
