@@ -3,6 +3,7 @@ package io.panal.core.health;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec.RestartPolicy;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -53,6 +54,7 @@ final class Outages {
         if (tasks.stream().noneMatch(Task::isDesired) || isPeriodic(tasks, view)) {
             return Optional.empty();
         }
+        boolean hasHistory = tasks.stream().anyMatch(Task::isEnded);
         Instant lastStarted = tasks.stream()
                 .flatMap(task -> task.pace().runningSince().stream())
                 .max(Comparator.naturalOrder())
@@ -66,10 +68,19 @@ final class Outages {
         return tasks.stream()
                 .filter(task -> task.pace().runningSince().isEmpty())
                 .filter(task -> task.isDesired() || task.meta().createdAt().isAfter(lastStarted))
-                .map(task -> task.meta().createdAt())
+                .map(task -> hasHistory ? task.meta().createdAt() : dueAt(task, view))
                 .min(Comparator.naturalOrder())
                 .map(firstAttempt -> firstAttempt.isAfter(lastStopped) ? firstAttempt : lastStopped)
                 .filter(begin -> seen.hasLasted(begin, GRACE));
+    }
+
+    /// With a history limit below 2, nothing shows how the previous task ended: the pause may be meant.
+    private static Instant dueAt(Task task, View view) {
+        RestartPolicy policy = view.revisionOf(task).spec().restart();
+        Instant created = task.meta().createdAt();
+        boolean mayRepeat =
+                hasLongDelay(task, view) && !policy.condition().equals(Optional.of(RestartPolicy.Condition.ON_FAILURE));
+        return mayRepeat ? task.pace().startAfter().orElse(created) : created;
     }
 
     private static boolean isPeriodic(List<Task> tasks, View view) {

@@ -141,6 +141,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// suits a global service, or the load has needed more tasks than the service's maximum for 20
         /// seconds.
         ///
+        /// These checks read ended tasks, so keep `--task-history-limit` at 3 or more. Below 2, each new task
+        /// begins the 30 seconds anew, and a restart delay above 5 seconds counts as meant, even after a
+        /// failure, unless the condition is `on-failure`.
+        ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).
         ///

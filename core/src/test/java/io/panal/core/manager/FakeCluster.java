@@ -385,4 +385,21 @@ final class FakeCluster {
                 .map(ContainerSpec::image)
                 .orElse("");
     }
+
+    void keepNoTaskHistory() {
+        Cluster swarm = view.cluster().orElseThrow();
+        Cluster.ClusterSpec spec = swarm.spec();
+        ask(new Command.UpdateCluster(
+                swarm.meta().version().index(),
+                new Cluster.ClusterSpec(
+                        spec.name(),
+                        spec.labels(),
+                        new Cluster.Orchestration(Optional.of(0L)),
+                        spec.raft(),
+                        spec.dispatcher(),
+                        spec.caConfig(),
+                        spec.taskDefaults(),
+                        spec.encryptionConfig()),
+                new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty())));
+    }
 }

@@ -138,6 +138,20 @@ class HealthTest {
         assertThat(withNotes()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"done, any, false", "bad, on-failure, true", "slow, any, true"})
+    void withoutHistoryARepeatedCommandIsNoOutage(String image, String condition, boolean isOutage) {
+        cluster.keepNoTaskHistory();
+        String template = "`ContainerSpec`: {`Image`: `%s`}, `RestartPolicy`: {`Condition`: `%s`, `Delay`: %d}";
+        cluster.create(
+                spec(template.formatted(image, condition, Duration.ofMinutes(1).toNanos()), "1"));
+
+        cluster.advance(Duration.ofSeconds(45));
+
+        assertThat(problems()).hasSize(isOutage ? 1 : 0);
+        staysQuiet(isOutage ? 0 : 200);
+    }
+
     @Test
     void anOutageCountsFromTheLastReadyTaskAndOutlastsUpdatesAndLeaders() {
         Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));

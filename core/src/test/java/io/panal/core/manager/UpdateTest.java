@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
-import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
@@ -40,20 +39,7 @@ class UpdateTest {
     @Test
     void anUpdateKeepsItsPaceThoughNoHistoryIsKept() {
         FakeCluster cluster = FakeCluster.of(1);
-        Cluster swarm = cluster.view.cluster().orElseThrow();
-        Cluster.ClusterSpec spec = swarm.spec();
-        cluster.ask(new Command.UpdateCluster(
-                swarm.meta().version().index(),
-                new Cluster.ClusterSpec(
-                        spec.name(),
-                        spec.labels(),
-                        new Cluster.Orchestration(Optional.of(0L)),
-                        spec.raft(),
-                        spec.dispatcher(),
-                        spec.caConfig(),
-                        spec.taskDefaults(),
-                        spec.encryptionConfig()),
-                new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty())));
+        cluster.keepNoTaskHistory();
         Id<Service> web = cluster.create(replicated("web", 4, "web:1"));
         cluster.settle();
         cluster.check = view -> assertThat(cluster.running(web)).hasSizeGreaterThanOrEqualTo(3);
