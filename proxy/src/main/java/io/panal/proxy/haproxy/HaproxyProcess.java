@@ -175,8 +175,12 @@ final class HaproxyProcess {
                 .toHandle());
     }
 
-    /// The log's writer ends when the disk is full.
+    /// The log's writer ends when the disk is full, and does not notice that its file was deleted or moved.
     void keepAppender() throws IOException {
+        if (Files.notExists(log.file())) {
+            appender.ifPresent(ProcessHandle::destroy);
+            appender = Optional.empty();
+        }
         if (current.isPresent() && appender.map(CommandLines::of).orElse("").isEmpty()) {
             startAppender(current.get());
         }

@@ -140,8 +140,9 @@ public final class TrafficCounter {
         boolean isAnswered = line.number(10) >= 0;
         long millis = line.number(isAnswered ? 10 : 4);
         if (!isAnswered && (ender == 'C' || ender == 'c')) {
-            // The status of such a line was never sent.
-            boolean hasWaited = ender == 'C' && line.letter(9, 1) != 'R' && millis >= TIMEOUT_MILLIS_MIN;
+            // The status of such a line was never sent. In the phases R and D, the client was still sending.
+            char phase = line.letter(9, 1);
+            boolean hasWaited = ender == 'C' && phase != 'R' && phase != 'D' && millis >= TIMEOUT_MILLIS_MIN;
             return hasWaited ? new RequestCounts(1, 0, 1, 0, millis) : RequestCounts.NONE;
         }
         // Any client gets 501 or 505 with an odd method or version.

@@ -602,6 +602,32 @@ class GuardsTest {
     }
 
     @Test
+    void anUploadThatItsClientGivesUpIsNoTimeOutIfHaproxyTellsThemApart() throws Exception {
+        String program = version.equals("3.0") ? "" : run(HaproxyProgram.OF_HOST.find() + " -v");
+        Path log = place.resolve("log/access");
+        serve("a.test:8080");
+        curl("--http1.1 -m 2 -H content-length:99 -d a https://a.test/hold");
+        await(() -> Files.readString(log).contains("/hold"));
+
+        counter.traffic().read(log);
+
+        // HAProxy 3.0 logs it like a request that has no answer.
+        assertThat(counter.traffic().take().isEmpty()).isEqualTo(program.contains("version 2.6"));
+    }
+
+    @Test
+    void aDeletedLogBeginsAgain() throws Exception {
+        Path log = place.resolve("log/access");
+        serve("a.test:8080");
+        Files.delete(log);
+
+        haproxy.tidy();
+
+        await(() -> status("https://a.test/later").equals("200")
+                && Files.readString(log).contains("/later"));
+    }
+
+    @Test
     void eachRoutesRequestsAreCountedAsItsClientsSeeThemAlsoAcrossAReload() throws Exception {
         Path log = place.resolve("log/access");
         for (String protocol : List.of("--http1.1", "--http2")) {
