@@ -4,6 +4,7 @@ import io.panal.core.access.Stacks;
 import io.panal.core.manager.orchestrator.Verdicts;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Deployment;
+import io.panal.core.model.Label;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
 import io.panal.core.model.StackRecord.Judgement;
@@ -38,6 +39,9 @@ final class ReleaseProblems {
                 .filter(judgement -> judgement.service().equals(name))
                 .map(Judgement::cause)
                 .or(() -> Verdicts.failureOfUpdate(service, seen.view()))
+                .or(() -> service.spec().settings().find(Label.UPDATE_MAX_5XX).isPresent()
+                        ? Optional.of("no task has failed, so the new ones probably answered too many 5xx")
+                        : Optional.empty())
                 .map(": "::concat)
                 .orElse("");
         String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -131,6 +132,23 @@ class VolumeBackupsTest extends OnOneEngine {
     private static boolean isPaused(String name) {
         return host.containers.named(name).orElseThrow().state() instanceof ContainerState.Running state
                 && state.paused();
+    }
+
+    @Test
+    void aPauseWaitsIfItsPermissionIsWithdrawnDuringTheFirstCopy() throws Exception {
+        Path data = running("member", "sleep 1000");
+        var order = new VolumeOrder.Backup("run", repository, "ours", Map.of(), 0, List.of(), false);
+        var questions = new AtomicInteger();
+
+        backups.backUp(List.of(new VolumeBackups.Part(data, settings("by", "pause"), order)), () -> {
+            int question = questions.incrementAndGet();
+            assertThat(isPaused("member")).isFalse();
+            assertThat(data.resolve("q" + question).toFile().mkdir()).isTrue();
+            return question == 1 || question == 4;
+        });
+
+        host.docker.run("rm", "-f", "member");
+        assertThat(restored("member").resolve("q4")).exists();
     }
 
     @Test
