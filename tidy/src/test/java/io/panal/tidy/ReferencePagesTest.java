@@ -72,7 +72,7 @@ class ReferencePagesTest {
                 ```
                 """
                 + labels("Routes", LabelPlace.SERVICE, "https.*")
-                + labels("Updates", LabelPlace.SERVICE, "update.*|max-unavailable")
+                + labels("Updates", LabelPlace.SERVICE, "(update.*|max-unavailable)")
                 + labels("Scaling", LabelPlace.SERVICE, "scale.*")
                 + labels("Volumes", LabelPlace.VOLUME, "(?!backup).*")
                 + labels("Backups", LabelPlace.VOLUME, "backup.*")
