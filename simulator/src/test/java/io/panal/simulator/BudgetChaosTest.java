@@ -105,7 +105,8 @@ class BudgetChaosTest {
             world.advance(Duration.ofSeconds(30));
             swarm.machines().forEach(machine -> insist(() -> user.set(machine, Node.Availability.ACTIVE)));
             insist(() -> deploy("db:9", 3));
-            for (int look = 0; look < 90 && !open().isEmpty(); look++) {
+            // Simulated copies also fail without a fault, and each failure costs a member ten minutes.
+            for (int look = 0; look < 500 && !open().isEmpty(); look++) {
                 world.advance(Duration.ofSeconds(10));
             }
             assertThat(open()).isEmpty();
@@ -122,7 +123,7 @@ class BudgetChaosTest {
             BudgetWaits.of(service(), swarm.view()).forEach(wait -> open.add(wait.sentence()));
             List<String> places = user.places("db");
             if (Set.copyOf(places).size() < places.size() || service().rebalanceUnderWay().isPresent()) {
-                open.add("members are on " + places);
+                open.add("members are on %s%n%s%n%s".formatted(places, service().updateStatus(), service().rebalance()));
             }
             return open;
         }
