@@ -98,6 +98,7 @@ nav:
           - reference/scaling.md
           - reference/builder.md
           - reference/routes.md
+          - reference/addresses.md
           - reference/guards.md
           - reference/traefik.md
           - reference/volumes.md

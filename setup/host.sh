@@ -4,7 +4,7 @@
 
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 # shellcheck disable=SC2034 # for the scripts that source this one
-PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy'
+PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic haproxy:haproxy keepalived:keepalived'
 
 PANAL_JDK=openjdk-25-jdk-headless
 # For distributions without that package. The checksums are those that Adoptium's own images verify (adoptium/containers).

@@ -26,7 +26,7 @@ if [ "$place" = --inside ]; then
 
     # The servers have no internet, and an emulated apt reads Debian's whole list for minutes: their mirror is a directory.
     apt clean
-    apt install --download-only nftables procps tini rsync openssl docker.io firewalld haproxy
+    apt install --download-only nftables procps tini rsync openssl docker.io firewalld haproxy keepalived curl
     mkdir -p /srv/mirror
     cd /srv/mirror
     for file in /var/cache/apt/archives/*.deb; do

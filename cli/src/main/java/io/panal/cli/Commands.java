@@ -1,5 +1,6 @@
 package io.panal.cli;
 
+import io.panal.cli.address.AddressCommands;
 import io.panal.cli.alert.AlertCommands;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.Subcommand;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user", "volume"),
+            List.of("address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user", "volume"),
             List.of("audit", "completion", "doctor", "info", "network", "registry", "version", "whoami"));
 
     private final List<Subcommand> outside;
@@ -46,6 +47,7 @@ final class Commands implements Subcommand.Lookup {
         Subcommand subcommand = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).responder();
+            case "address" -> AddressCommands.group();
             case "alert" -> AlertCommands.group();
             case "user" -> UserCommands.group();
             case "whoami" -> UserCommands.whoami();

@@ -245,7 +245,7 @@ public final class Daemon {
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
-            var health = new NodeHealth(this::stopAfterFailure);
+            var health = new NodeHealth(proxy.addresses(), this::stopAfterFailure);
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -335,6 +335,7 @@ public final class Daemon {
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
+proxy.addresses().clearForShutdown();
                     node.announceShutdown();
                 } else {
                     node.announceRestart();

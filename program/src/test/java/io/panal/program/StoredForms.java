@@ -44,6 +44,7 @@ final class StoredForms {
             attachment network.plan.TaskPlan
             arrival core.model.Node$Arrival
             proxy proxy.haproxy.HaproxyFiles$Stored
+            address proxy.keepalived.KeepalivedFiles$Stored
             upward core.agent.Upward
             downward core.agent.Downward
             command core.manager.control.Command

@@ -204,6 +204,9 @@ public final class NodeLink implements AutoCloseable {
         } catch (IOException e) {
             reason = String.valueOf(e.getMessage());
             isLost = Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE;
+            if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
+                services.removed();
+            }
         } catch (InterruptedException _) {
             reason = "this node closes its link";
         } catch (RuntimeException notUnderstood) {

@@ -13,6 +13,9 @@ public interface NodeServices {
     /// The session has ended; the link connects to the next manager by itself.
     void disconnected(String reason);
 
+    /// The leader has refused a session, because this node is no member of its swarm.
+    default void removed() {}
+
     /// Handles a stream that a manager opened; runs on its own thread and may block.
     ///
     /// @param stream closed after this returns

@@ -103,6 +103,10 @@ public enum Operation {
     VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_FORGET("POST /panal/volumes/{name}/forget", Right.ADMIN, Subject.VOLUME, Place.CLUSTER),
+    ADDRESS_LIST("GET /panal/addresses", Right.VIEW, Subject.NONE, Place.CLUSTER),
+    ADDRESS_CREATE("POST /panal/addresses/{name}/create", Right.ADMIN, Subject.NONE, Place.HOST),
+    ADDRESS_REMOVE("DELETE /panal/addresses/{name}", Right.ADMIN, Subject.NONE, Place.HOST),
+
     ROUTE_LIST("GET /panal/routes", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ROUTE_AUTHORITY("GET /panal/routes/authority", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ROUTE_RENEW("POST /panal/routes/{name}/renew", Right.ADMIN, Subject.NONE, Place.CLUSTER),

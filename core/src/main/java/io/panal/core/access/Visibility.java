@@ -135,6 +135,7 @@ public record Visibility(User user, User.Rights rights, View view) {
                     withoutValues(json);
                 }
             }
+            case ADDRESS_LIST -> json.remove(List.of("Constraints", "Hook"));
             case ROUTE_PROXIES -> json.retain("Hostname", "Problem");
             // A condition may name the task of another stack.
             case NODE_LIST, NODE_INSPECT ->

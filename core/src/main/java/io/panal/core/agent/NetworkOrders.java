@@ -21,6 +21,7 @@ import java.util.TreeSet;
 /// @param guests the leases of the node's containers that belong to no service
 /// @param known the same networks as its users see them, without keys
 /// @param nodes the addresses from which the swarm's nodes may send, in alphabetical order
+/// @param addresses the moving addresses for which the node is a candidate
 public record NetworkOrders(
         String nodeAddress,
         int dataPathPort,
@@ -28,7 +29,8 @@ public record NetworkOrders(
         List<Guest> guests,
         List<Network> known,
         List<String> nodes,
-        Https https) {
+        Https https,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) List<AddressOrder> addresses) {
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
@@ -37,6 +39,7 @@ public record NetworkOrders(
         known = List.copyOf(known);
         nodes = nodes == null ? List.of() : List.copyOf(nodes);
         https = https == null ? Https.NONE : https;
+addresses = List.copyOf(addresses);
     }
 
     /// Orders without certificates.
@@ -47,7 +50,7 @@ public record NetworkOrders(
             List<Guest> guests,
             List<Network> known,
             List<String> nodes) {
-        this(nodeAddress, dataPathPort, overlays, guests, known, nodes, Https.NONE);
+        this(nodeAddress, dataPathPort, overlays, guests, known, nodes, Https.NONE, List.of());
     }
 
     /// What the node's proxy needs beside the routes, which are in the ingress network's services.

@@ -194,7 +194,7 @@ public record OrderChanges(
                         network.guests(),
                         lists.known(),
                         lists.nodes(),
-                        network.https().withCertificates(lists.certificates())),
+                        network.https().withCertificates(lists.certificates()), network.addresses()),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

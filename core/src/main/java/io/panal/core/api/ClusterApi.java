@@ -4,6 +4,7 @@ import io.panal.core.access.Operation;
 import io.panal.core.access.Visibility;
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.codec.Codec;
+import io.panal.core.health.AddressStatus;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.route.RouteStatus;
@@ -143,6 +144,7 @@ public final class ClusterApi {
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_FORGET ->
                 PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
+case ADDRESS_LIST -> new ApiResult.Listed(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->
                 new ApiResult.Listed(RouteStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_AUTHORITY -> RouteCalls.authority(view);

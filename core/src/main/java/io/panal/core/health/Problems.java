@@ -44,6 +44,7 @@ public final class Problems {
         all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
         all.addAll(checked(Kind.LABELS, LabelProblems::of, seen));
+        all.addAll(checked(Kind.NETWORKS, AddressProblems::of, seen));
         all.addAll(checked(Kind.ROUTES, Problems::routes, seen));
         all.addAll(checked(Kind.ROUTES, TrafficStatus::problems, seen));
         seen.view().cluster().ifPresent(cluster -> all.addAll(swarm(cluster, seen)));

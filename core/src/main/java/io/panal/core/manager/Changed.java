@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.endpoints.Touched;
 import io.panal.core.model.Certificate;
@@ -74,7 +75,7 @@ final class Changed {
     private static void formerly(Stored<?> object, View before, Collector collector) {
         before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
             collector.add(previous, before);
-            collector.compare(previous, object);
+            collector.compare(previous, object, before);
         });
     }
 
@@ -181,10 +182,10 @@ final class Changed {
         }
 
         /// All nodes must learn when a node's addresses change or it stops being a manager.
-        void compare(Stored<?> previous, Stored<?> next) {
+        void compare(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node one && next instanceof Node other) {
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
-                        || !one.senderAddresses().equals(other.senderAddresses());
+                        || !one.senderAddresses().equals(other.senderAddresses()) || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));
             }
         }
 

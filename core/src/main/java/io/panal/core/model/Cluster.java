@@ -25,13 +25,15 @@ public record Cluster(
         Authority authority,
         Addressing addressing,
         Optional<String> unlockKey,
-        SwarmBackupState backups)
+        SwarmBackupState backups,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses)
         implements Stored<Cluster> {
     /// Release 0.2.0 has labels in place of `backups`.
     public Cluster {
         Map<String, String> labels = new TreeMap<>(spec.labels());
         backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).taking(labels);
         spec = spec.withLabels(labels);
+        movingAddresses = List.copyOf(movingAddresses);
     }
 
     public Cluster(
@@ -41,7 +43,7 @@ public record Cluster(
             Authority authority,
             Addressing addressing,
             Optional<String> unlockKey) {
-        this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE);
+        this(id, meta, spec, authority, addressing, unlockKey, SwarmBackupState.NONE, List.of());
     }
 
     /// What the log and snapshots get in place of `spec`.
@@ -51,15 +53,19 @@ public record Cluster(
     }
 
     public Cluster withBackups(SwarmBackupState next) {
-        return new Cluster(id, meta, spec, authority, addressing, unlockKey, next);
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, next, movingAddresses);
+    }
+
+    public Cluster withMovingAddresses(List<MovingAddress> next) {
+        return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, next);
     }
 
     public Cluster respecified(ClusterSpec next) {
-        return new Cluster(id, meta, next, authority, addressing, unlockKey, backups);
+        return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
     public Cluster reauthorised(Authority next) {
-        return new Cluster(id, meta, spec, next, addressing, unlockKey, backups);
+        return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses);
     }
 
     /// Ends the change to the next root, and forgets the external CAs of the former one.
@@ -72,12 +78,12 @@ public record Cluster(
     }
 
     public Cluster lockedWith(Optional<String> key) {
-        return new Cluster(id, meta, spec, authority, addressing, key, backups);
+        return new Cluster(id, meta, spec, authority, addressing, key, backups, movingAddresses);
     }
 
     @Override
     public Cluster stamped(Meta stamp) {
-        return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups);
+        return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
     /// @param caCertificate PEM; the root certificate that every node trusts

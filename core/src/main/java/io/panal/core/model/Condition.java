@@ -85,6 +85,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Or the kernel's table of connections is 90 % full. Or none of the host's name servers answers,
         /// although one has answered a task before, or tasks have been asking for outside names for 30
         /// seconds. "No such name" is an answer. The message has the cure.
+        ///
+        /// Or a [moving address](addresses.md#problems) has no holder, several, or a single candidate.
         NETWORKS,
         /// The node is locked, a file of its swarm is damaged, or it reaches no leader.
         ///

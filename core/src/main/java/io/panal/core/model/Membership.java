@@ -51,6 +51,7 @@ public record Membership(
     /// @param problem what keeps it from its role, for a user; empty if nothing does
     /// @param conditions what it finds wrong with its host
     /// @param pullsEarly whether it pulls the images of an update beside the old tasks; release 0.2.0 does not
+    /// @param addresses empty from release 0.2.0
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
             String host,
@@ -59,7 +60,7 @@ public record Membership(
             String managerAddress,
             String problem,
             List<Condition> conditions,
-            boolean pullsEarly) {
+            boolean pullsEarly, Optional<AddressReport> addresses) {
 
         public Report(
                 String host,
@@ -68,7 +69,7 @@ public record Membership(
                 String managerAddress,
                 String problem,
                 List<Condition> conditions) {
-            this(host, certificateEnd, log, managerAddress, problem, conditions, true);
+            this(host, certificateEnd, log, managerAddress, problem, conditions, true, Optional.empty());
         }
 
         public Report(
@@ -81,7 +82,11 @@ public record Membership(
         }
 
         public Report withConditions(List<Condition> next) {
-            return new Report(host, certificateEnd, log, managerAddress, problem, next, pullsEarly);
+            return new Report(host, certificateEnd, log, managerAddress, problem, next, pullsEarly, addresses);
+        }
+
+        public Report withAddresses(AddressReport next) {
+            return new Report(host, certificateEnd, log, managerAddress, problem, conditions, pullsEarly, Optional.of(next));
         }
 
         public Report {

@@ -169,6 +169,11 @@ public record Node(
                 .orElse(List.of());
     }
 
+    /// Its last report, which may be old.
+    public AddressReport addressReport() {
+        return observed.flatMap(Membership::report).flatMap(Membership.Report::addresses).orElse(AddressReport.NONE);
+    }
+
     /// Whether it gets new tasks only if no other node accepts them.
     public boolean isImpaired() {
         List<Condition> reported = conditions();
@@ -218,7 +223,8 @@ public record Node(
                 .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
                 .filter(address -> address.length() <= ADDRESS_CHARACTERS_MAX)
                 .limit(ADDRESSES_MAX);
-        return Stream.concat(Stream.concat(Stream.of(status.addr()), advertised), addresses)
+        Stream<String> later = addressReport().hosts().filter(address -> !hasAddress(address));
+        return Stream.of(Stream.of(status.addr()), advertised, addresses, later).flatMap(some -> some)
                 .toList();
     }
 

@@ -27,7 +27,7 @@ public record Problem(
         String cure,
         String follows,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refersToTasks) {
-    /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
+    /// @param type `swarm`, `node`, `service`, `volume`, `route`, `address` or `alert`
     /// @param id the object's id; for a route, its service's id
     public record Subject(String type, String id, String name) {
         public static final Subject SWARM = new Subject("swarm", "", "");

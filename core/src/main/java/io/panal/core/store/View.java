@@ -10,6 +10,7 @@ import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Meta;
+import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -162,6 +163,10 @@ public final class View {
     public HttpsSettings httpsSettings() {
         return new HttpsSettings(
                 cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of()));
+    }
+
+    public List<MovingAddress> movingAddresses() {
+        return cluster().map(Cluster::movingAddresses).orElse(List.of());
     }
 
     /// The services whose labels ask for routes, also with Traefik's labels that the swarm does not read.

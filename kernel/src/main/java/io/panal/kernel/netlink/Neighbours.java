@@ -23,6 +23,7 @@ public final class Neighbours {
     private static final int MAC = 2;
     private static final int HEADER_BYTES = 12;
 
+    private static final int STATE_REACHABLE = 2;
     private static final int STATE_NO_ARP = 0x40;
     private static final int STATE_PERMANENT = 0x80;
     private static final int FLAG_SELF = 2;
@@ -51,6 +52,17 @@ public final class Neighbours {
                             .stream();
                 })
                 .toList();
+    }
+
+    /// The MAC of a neighbour that has just answered, such as `02:42:0a:00:00:0c`.
+    public static Optional<String> reachable(Netlink netlink, InetAddress address) throws IOException {
+        return dump(netlink, Routes.family(address)).stream()
+                .filter(reply -> (reply.body().getShort(8) & STATE_REACHABLE) != 0)
+                .map(reply -> reply.attributes(HEADER_BYTES))
+                .filter(entry -> entry.bytes(DESTINATION).map(Routes::address).equals(Optional.of(address)))
+                .flatMap(entry -> entry.bytes(MAC).stream())
+                .map(HexFormat.ofDelimiter(":")::formatHex)
+                .findFirst();
     }
 
     /// The static FDB entries by interface: those of VXLAN interfaces, and those of bridge ports.

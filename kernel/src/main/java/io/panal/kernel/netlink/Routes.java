@@ -79,7 +79,7 @@ public final class Routes {
                             .map(bytes -> new LinkAddress(
                                     reply.body().getInt(4),
                                     address(bytes),
-                                    reply.body().get(1)))
+                                    Byte.toUnsignedInt(reply.body().get(1))))
                             .stream();
                 })
                 .toList();

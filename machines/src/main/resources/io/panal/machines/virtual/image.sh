@@ -20,7 +20,7 @@ clean
 mkdir -p "$root"
 
 packages=systemd,systemd-sysv,dbus,udev,initramfs-tools,zstd,openssh-server,sudo,ca-certificates,openssl
-packages=$packages,containerd,runc,nftables,iproute2,iptables,procps,util-linux,mount,tini,rsync,restic,haproxy,e2fsprogs
+packages=$packages,containerd,runc,nftables,iproute2,iptables,procps,util-linux,mount,tini,rsync,restic,haproxy,keepalived,e2fsprogs
 debootstrap --variant=minbase --include="$packages" bookworm "$root" ${DEBIAN_MIRROR:-} >"$directory/image.log" 2>&1 || {
     tail -n 5 "$directory/image.log" >&2
     exit 1

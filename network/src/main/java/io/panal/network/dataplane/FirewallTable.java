@@ -35,8 +35,10 @@ final class FirewallTable {
     private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_firewall");
     private static final int BEFORE_OTHERS = -400;
     private static final int AFTER_OTHERS = 1000;
-    /// ICMP, ESP and ICMPv6.
-    private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58);
+    private static final int VRRP = 112;
+
+    /// ICMP, ESP, ICMPv6 and VRRP.
+    private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58, VRRP);
 
     /// Also begins the names of the bridges of `panal machine`, which need their way out like containers.
     private static final String BRIDGES = "panal-";
@@ -157,6 +159,10 @@ final class FirewallTable {
                             one(Expression.goTo("tunnel_of_container"))));
             table.rule("masqueraded_tunnel", all(outgoing(true, device), one(Expression.accept())));
         }
+        // With this node's address as its source, a container could make the holder give a moving address up.
+        table.chain("vrrp");
+        desired.ofContainers().forEach(device -> table.rule("vrrp", all(incoming(true, device), one(Expression.goTo("tunnel_of_container")))));
+        table.rule("forwarded_tunnels", all(isProtocol(VRRP), one(Expression.goTo("vrrp"))));
         // To any address, because a node may have some that it has not reported.
         table.rule("masqueraded_tunnel", Expression.drop());
         table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, AFTER_OTHERS);
@@ -174,8 +180,7 @@ final class FirewallTable {
             table.rule("from_nodes", all(toPort(port.protocol(), port.port()), mark()));
         }
         for (int protocol : PROTOCOLS_OF_NODES) {
-            Expression is = Expression.equal(FIRST, new byte[] {(byte) protocol});
-            table.rule("from_nodes", all(one(Expression.load(Expression.Meta.PROTOCOL, FIRST), is), mark()));
+            table.rule("from_nodes", all(isProtocol(protocol), mark()));
         }
         table.chain("before_input", "filter", Nftables.Hook.INPUT, BEFORE_OTHERS);
         table.rule("before_input", unmark());
@@ -236,6 +241,10 @@ final class FirewallTable {
                 one(
                         Expression.load(Expression.Base.NETWORK, offset, isIpv6 ? 16 : 4, FIRST),
                         Expression.contained(nodes(isIpv6), FIRST)));
+    }
+
+    private static Expression[] isProtocol(int number) {
+        return one(Expression.load(Expression.Meta.PROTOCOL, FIRST), Expression.equal(FIRST, new byte[] {(byte) number}));
     }
 
     private static Expression[] toPort(Protocol protocol, int port) {

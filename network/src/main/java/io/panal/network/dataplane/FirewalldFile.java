@@ -80,7 +80,10 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         for (int version : List.of(4, 6)) {
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
             desired.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
-            desired.tunnels().ifPresent(_ -> accept(items, family(version), List.of(source, "protocol value=\"50\"")));
+            if (desired.tunnels().isPresent()) {
+accept(items, family(version), List.of(source, "protocol value=\"50\""));
+accept(items, family(version), List.of(source, "protocol value=\"112\""));
+}
         }
         for (HostPortKey port : desired.forAll()) {
             if (port.hasAddress()) {

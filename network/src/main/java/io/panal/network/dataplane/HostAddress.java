@@ -38,7 +38,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         Optional<NetworkInterface> first = Optional.ofNullable(NetworkInterface.getByName(device));
         Optional<HostAddress> onDevice = first.stream()
                 .flatMap(NetworkInterface::inetAddresses)
-                .filter(ip -> !ip.isLinkLocalAddress() && !ip.isLoopbackAddress())
+                .filter(ip -> !ip.isLinkLocalAddress() && !ip.isLoopbackAddress() && HostAddresses.isLasting(ip))
                 .map(Cidr::shown)
                 .filter(this::isOfFamily)
                 .findFirst()
@@ -65,7 +65,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(target), ANY_PORT));
             return Optional.of(socket.getLocalAddress())
-                    .filter(ip -> !ip.isAnyLocalAddress())
+                    .filter(ip -> !ip.isAnyLocalAddress() && HostAddresses.isLasting(ip))
                     .map(Cidr::shown);
         } catch (IOException | IllegalArgumentException noRoute) {
             return Optional.empty();

@@ -5,9 +5,11 @@ import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.Routes;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +21,9 @@ public final class HostAddresses {
     private static final int MOST_ADDRESSES = 256;
 
     private static final Set<String> OWN_LINKS = Set.of("lo", HostTable.INGRESS);
+
+    /// The kernel has no mark for them that both families share.
+    private static final Set<InetAddress> MOVING = ConcurrentHashMap.newKeySet();
 
     private HostAddresses() {}
 
@@ -47,23 +52,40 @@ public final class HostAddresses {
     }
 
     /// The addresses of this host's interfaces, without those that mean something else on other hosts: link-local
-    /// ones, and those of Panal's interfaces and Docker's bridges.
+    /// ones, moving ones, and those of Panal's interfaces and Docker's bridges.
     public static List<String> local() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
-            Set<Integer> inner = Links.list(here).stream()
-                    .filter(link -> link.name().startsWith("panal")
-                            || link.alias().startsWith(BridgeDevice.OURS)
-                            || HostNetworks.isDockersName(link.name()))
-                    .map(Links.Link::index)
-                    .collect(Collectors.toSet());
-            return Routes.addresses(here).stream()
-                    .filter(held -> !held.address().isLinkLocalAddress() && !inner.contains(held.link()))
+            return outer(here).stream()
                     .map(held -> Cidr.shown(held.address()))
                     .distinct()
                     .sorted()
                     .limit(MOST_ADDRESSES)
                     .toList();
         }
+    }
+
+    /// The same with their interfaces, in the kernel's order.
+    public static List<Routes.LinkAddress> outer(Netlink here) throws IOException {
+        List<Routes.LinkAddress> all = Routes.addresses(here);
+        Set<Integer> outer = Links.list(here).stream()
+                .filter(link -> !link.name().startsWith("panal")
+                        && !link.alias().startsWith(BridgeDevice.OURS)
+                        && !HostNetworks.isDockersName(link.name()))
+                .map(Links.Link::index)
+                .collect(Collectors.toSet());
+        return all.stream()
+                .filter(held -> !held.address().isLinkLocalAddress() && outer.contains(held.link()) && isLasting(held.address()))
+                .toList();
+    }
+
+    /// Whether an address of this host stays here, so that the node may be known by it.
+    public static boolean isLasting(InetAddress address) {
+        return !MOVING.contains(address);
+    }
+
+    /// Notes whether keepalived may put an address on this host.
+    public static void noteMoving(InetAddress address, boolean isMoving) {
+        boolean _ = isMoving ? MOVING.add(address) : MOVING.remove(address);
     }
 
     /// All addresses and route destinations, in a new list.

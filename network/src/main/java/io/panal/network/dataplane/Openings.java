@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// @param direct the devices whose containers the outside may reach at their own addresses
 /// @param ofDocker the bridges of Docker's containers
 /// @param nodes the addresses of the swarm's nodes
-/// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP and ICMP
+/// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP, VRRP and ICMP
 /// @param forAll the ports that are open to everybody
 /// @param tunnels UDP port of VXLAN, which is closed to all others even without a firewall; empty outside a swarm
 record Openings(

@@ -29,6 +29,7 @@ import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
 import io.panal.node.engine.cluster.AccessCalls;
+import io.panal.node.engine.cluster.AddressCalls;
 import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.BuiltImages;
 import io.panal.node.engine.cluster.ClusterCalls;
@@ -150,6 +151,7 @@ public final class Engine implements Handler, AutoCloseable {
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
+        new AddressCalls(parts.swarm(), parts.proxies()).routes(router);
         new ProxyCalls(parts.swarm(), parts.proxies()).routes(router);
         invitations = new InvitationCalls(parts.swarm(), shared.networks().listeners());
         invitations.routes(router);

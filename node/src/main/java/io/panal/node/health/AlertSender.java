@@ -10,6 +10,7 @@ import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Secret;
+import io.panal.images.outside.Webhooks;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.node.manager.ManagerRole;
 import java.time.Duration;

@@ -14,8 +14,9 @@ import io.panal.core.health.TrafficStatus;
 import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
-import io.panal.core.model.Condition;
+import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -33,6 +34,7 @@ import io.panal.node.manager.ManagerRuntime;
 import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.SwarmNode;
+import io.panal.proxy.keepalived.MovingAddresses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -58,6 +60,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
     private static final Duration FATAL_STALL = Duration.ofMinutes(10);
 
+    private final MovingAddresses addresses;
     private final Consumer<String> broken;
     private final ConditionHistory standing = new ConditionHistory();
     private final Stopwatch uptime = Stopwatch.started();
@@ -70,7 +73,8 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private record Running(SwarmNode node, HostChecks checks, DiskWatch disks, ProcessorWatch processors) {}
 
     /// @param broken ends the process
-    public NodeHealth(Consumer<String> broken) {
+    public NodeHealth(MovingAddresses addresses, Consumer<String> broken) {
+this.addresses = addresses;
         this.broken = broken;
     }
 
@@ -84,6 +88,17 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         var checks = new HostChecks(all, node::reportConditions);
         running = Optional.of(new Running(node, checks, disks, processors));
         checks.start();
+        addresses.start(() -> node.session() == NodeFacts.Session.OPEN, node::reportConditions);
+    }
+
+    @Override
+    public AddressReport addresses() {
+        return addresses.report();
+    }
+
+    @Override
+    public void removed() {
+        addresses.order(List.of(), false);
     }
 
     /// The engine is made after the checks have begun.

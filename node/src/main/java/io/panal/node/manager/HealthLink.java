@@ -1,6 +1,7 @@
 package io.panal.node.manager;
 
 import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.model.AddressReport;
 import io.panal.core.model.Condition;
 import java.util.List;
 
@@ -8,6 +9,13 @@ import java.util.List;
 public interface HealthLink {
     /// What is wrong with this host at this moment.
     List<Condition> conditions();
+
+    default AddressReport addresses() {
+        return AddressReport.NONE;
+    }
+
+    /// The leader does not know this node.
+    default void removed() {}
 
     default void surroundingsChanged(Surroundings around) {}
 

@@ -1,6 +1,7 @@
 package io.panal.node.swarm;
 
 import io.panal.http.HttpRefusal;
+import io.panal.network.dataplane.HostAddresses;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -133,7 +134,7 @@ public final class NodeAddresses {
     }
 
     private static String firstOf(NetworkInterface device, String name, String what) throws HttpRefusal {
-        List<InetAddress> addresses = Collections.list(device.getInetAddresses());
+        List<InetAddress> addresses = device.inetAddresses().filter(HostAddresses::isLasting).toList();
         return addresses.stream()
                 .filter(Inet4Address.class::isInstance)
                 .findFirst()
@@ -149,6 +150,7 @@ public final class NodeAddresses {
                 .filter(device -> !OWN_DEVICES.matcher(device.getName()).matches())
                 .flatMap(device -> Collections.list(device.getInetAddresses()).stream())
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+.filter(HostAddresses::isLasting)
                 .toList();
         boolean hasIpv4 = all.stream().anyMatch(Inet4Address.class::isInstance);
         List<String> usable = all.stream()

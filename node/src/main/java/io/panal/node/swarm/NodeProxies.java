@@ -1,8 +1,10 @@
 package io.panal.node.swarm;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.text.Printable;
+import io.panal.proxy.keepalived.AddressProbe;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -43,4 +45,6 @@ public interface NodeProxies {
 
     /// Only a manager can ask another node.
     Report ask(Id<Node> node, int requests) throws IOException, InterruptedException;
+
+    AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException;
 }

@@ -3,9 +3,11 @@ package io.panal.node.swarm;
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.MovingAddress;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.node.usage.UsageRecorder;
 import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.proxy.keepalived.AddressProbe;
 import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ public record NodeStreams(
             }
             case SwarmUsages.KIND -> SwarmUsages.respond(usage, request, stream);
             case SwarmProxies.KIND -> SwarmProxies.respond(proxy, request, stream);
+case SwarmProxies.PROBE -> stream.send(Codec.BINARY.write(AddressProbe.of(Codec.BINARY.read(request, MovingAddress.class))));
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

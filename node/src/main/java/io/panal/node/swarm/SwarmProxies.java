@@ -4,8 +4,10 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.core.agent.Report;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
+import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.proxy.keepalived.AddressProbe;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
 /// @param local this node's proxy
 public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodeProxies {
     static final String KIND = "proxy";
+    static final String PROBE = "address";
 
     private record Question(int requests) {}
 
@@ -29,6 +32,13 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
         }
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new Question(requests)))) {
             return NodeResponses.receive(stream, Report.class);
+        }
+    }
+
+    @Override
+    public AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException {
+        try (ByteStream stream = swarm.open(node, PROBE, Codec.BINARY.write(address))) {
+            return NodeResponses.receive(stream, AddressProbe.class);
         }
     }
 

@@ -152,7 +152,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         var next = new Upward.Hello(
                 given.description(),
                 given.address(),
-                given.report().orElseThrow().withConditions(health.conditions()));
+                given.report().orElseThrow().withConditions(health.conditions()).withAddresses(health.addresses()));
         hello = next;
         LeaderContact.Heard heard = contact.heard();
         if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
@@ -181,6 +181,11 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         LOG.log(INFO, () -> "manager found address=" + manager);
         outgoing.begin(hello);
         lastWord.ifPresent(outgoing::add);
+    }
+
+    @Override
+    public void removed() {
+        health.removed();
     }
 
     @Override

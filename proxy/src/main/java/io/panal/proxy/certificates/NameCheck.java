@@ -1,5 +1,6 @@
 package io.panal.proxy.certificates;
 
+import io.panal.core.model.AddressReport;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
@@ -71,7 +72,8 @@ record NameCheck(String host, View view) {
     private Optional<Node> node(InetAddress address) {
         return view.nodes().all().stream()
                 .filter(node -> node.senderAddresses().contains(Cidr.shown(address))
-                        || node.senderAddresses().contains(address.getHostAddress()))
+                        || node.senderAddresses().contains(address.getHostAddress())
+|| (!node.isDown() && node.addressReport().stateOf(Cidr.shown(address)).flatMap(AddressReport.State::heldSince).isPresent()))
                 .findFirst();
     }
 

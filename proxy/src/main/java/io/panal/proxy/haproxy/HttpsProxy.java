@@ -2,6 +2,7 @@ package io.panal.proxy.haproxy;
 
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.core.agent.AddressOrder;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.member.NodeFacts.Session;
@@ -11,6 +12,7 @@ import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
+import io.panal.proxy.keepalived.MovingAddresses;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
 
 /// This node's proxy for routes. It follows the orders, and starts HAProxy again if it ends. Safe for concurrent use.
 ///
-/// On a node that has never had a route it has no thread, and no files.
+/// On a node that has never had a route HAProxy has no thread, and no files.
 public final class HttpsProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpsProxy.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -47,6 +49,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final NodeListeners listeners;
     private final TaskPorts ports;
     private final RequestCounter counter;
+    private final MovingAddresses addresses;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private Optional<Order> pending = Optional.empty();
@@ -59,7 +62,7 @@ public final class HttpsProxy implements AutoCloseable {
     private volatile Supplier<Session> session = () -> Session.SEEKING;
     private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
 
-    private record Order(Sites sites, Runnable done) {}
+    private record Order(Sites sites, List<AddressOrder> addresses, Runnable done) {}
 
     /// An order that is applied, and whose former servers may still be answering.
     private record Drain(Set<Layout.Server> servers, Deadline end, Runnable done) {}
@@ -68,7 +71,8 @@ public final class HttpsProxy implements AutoCloseable {
     ///
     /// @param run the daemon's exec-root
     /// @param data its data root, for the access log
-    public HttpsProxy(Path run, Path data, Dataplane dataplane) {
+    public HttpsProxy(Path run, Path data, Dataplane dataplane) throws IOException {
+this.addresses = new MovingAddresses(run);
         this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
@@ -93,9 +97,10 @@ public final class HttpsProxy implements AutoCloseable {
         lock.lock();
         try {
             if (thread.isEmpty() && sites.routes().isEmpty()) {
+addresses.order(orders.addresses(), false);
                 done.run();
             } else if (!isClosed) {
-                pending = Optional.of(new Order(sites, done));
+                pending = Optional.of(new Order(sites, orders.addresses(), done));
                 thread = thread.or(() -> Optional.of(start()));
                 changed.signal();
             }
@@ -113,8 +118,9 @@ public final class HttpsProxy implements AutoCloseable {
     /// Ends HAProxy, because this node has left its swarm. Waits for that.
     public void clear() throws InterruptedIOException {
         var done = new CountDownLatch(1);
-        order(NetworkOrders.NONE, done::countDown);
         try {
+addresses.clear();
+        order(NetworkOrders.NONE, done::countDown);
             boolean _ = done.await(2 * DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -143,6 +149,11 @@ public final class HttpsProxy implements AutoCloseable {
     /// Whether requests wait for a task of a service, because its last one is being replaced.
     public boolean awaits(Id<Service> service, int port) {
         return applied.awaited(Instant.now()).contains(Sites.target(service, port));
+    }
+
+    /// They get each order after the proxy, so that a node takes no address before it can serve there.
+    public MovingAddresses addresses() {
+        return addresses;
     }
 
     public RequestCounter counter() {
@@ -199,6 +210,7 @@ public final class HttpsProxy implements AutoCloseable {
                 order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
+order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
                 order.ifPresent(current ->
                         drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 acknowledge();
@@ -288,6 +300,7 @@ public final class HttpsProxy implements AutoCloseable {
     /// HAProxy goes on.
     @Override
     public void close() {
+addresses.close();
         lock.lock();
         try {
             isClosed = true;

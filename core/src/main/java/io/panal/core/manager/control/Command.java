@@ -9,6 +9,7 @@ import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
+import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
@@ -215,6 +216,16 @@ public sealed interface Command {
             this(id, false);
         }
     }
+
+    /// @param address the leader chooses its router id
+    /// @param foreignRouterIds those of the hosts' own keepalived
+    record AddAddress(MovingAddress address, List<Integer> foreignRouterIds) implements Command {
+        public AddAddress {
+            foreignRouterIds = List.copyOf(foreignRouterIds);
+        }
+    }
+
+    record RemoveAddress(String address) implements Command {}
 
     record CreateIssuer(Issuer issuer) implements Command {}
 

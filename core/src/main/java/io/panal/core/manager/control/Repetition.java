@@ -60,6 +60,8 @@ public final class Repetition {
                     Command.PartNode _,
                     Command.FarewellNode _,
                     Command.CreateIssuer _,
+                    Command.AddAddress _,
+                    Command.RemoveAddress _,
                     Command.RollBackStack _,
                     Command.StoreCertificates _ -> false;
         };
@@ -145,6 +147,8 @@ public final class Repetition {
                     Command.PartNode _,
                     Command.FarewellNode _,
                     Command.CreateIssuer _,
+                    Command.AddAddress _,
+                    Command.RemoveAddress _,
                     Command.RollBackStack _,
                     Command.StoreCertificates _ -> last;
         };

@@ -1,7 +1,9 @@
 package io.panal.core.manager.endpoints;
 
-import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.AddressOrder;
 import io.panal.core.agent.NetworkOrders.Overlay;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Guest;
@@ -30,6 +32,8 @@ public final class Endpoints {
 
     /// The same object for all nodes too.
     private Optional<NetworkOrders.Https> https = Optional.empty();
+
+    private Optional<Map<Id<Node>, List<AddressOrder>>> addresses = Optional.empty();
 
     private final Quarantine quarantine;
 
@@ -66,6 +70,7 @@ public final class Endpoints {
     public void forgetShared() {
         https = Optional.empty();
         senders = Optional.empty();
+addresses = Optional.empty();
     }
 
     private List<String> senders(View view) {
@@ -128,7 +133,10 @@ public final class Endpoints {
             network.filter(stored -> !stored.departing())
                     .ifPresent(stored -> known.add(mesh.map(Mesh::unsealed).orElseGet(stored::unsealed)));
         }
-        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view), https(view));
+        if (addresses.isEmpty()) {
+            addresses = Optional.of(AddressCandidates.orders(view));
+        }
+        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view), https(view), addresses.get().getOrDefault(node.id(), List.of()));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.

@@ -53,8 +53,11 @@ public record Constraint(String key, boolean equal, String value) {
     ///
     /// @throws IllegalStateException if one is malformed, although `manager/control` checks them
     public static List<Constraint> of(TaskSpec spec) {
-        List<String> expressions =
-                spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of());
+        return of(spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of()));
+    }
+
+    /// @throws IllegalStateException if one is malformed
+    public static List<Constraint> of(List<String> expressions) {
         List<Constraint> constraints = new ArrayList<>(expressions.size());
         for (String expression : expressions) {
             try {

@@ -1,12 +1,9 @@
-package io.panal.node.health;
+package io.panal.images.outside;
 
 import io.panal.core.codec.Release;
 import io.panal.core.health.AlertPlan.Failure;
 import io.panal.core.health.Receiver;
 import io.panal.core.model.AlertFormat;
-import io.panal.images.outside.Outside;
-import io.panal.images.outside.SettingsException;
-import io.panal.images.outside.WebClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -21,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Sends one request to a receiver, by this host's proxies and authorities.
-final class Webhooks {
+public final class Webhooks {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /// These statuses say nothing about the message.
     private static final List<Integer> BUSY = List.of(429, 502, 503, 504);
@@ -31,7 +28,7 @@ final class Webhooks {
     /// @param body JSON; if it is empty, the request is a GET
     /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than the
     ///   host
-    static Optional<Failure> send(Receiver receiver, byte[] body) throws InterruptedException {
+    public static Optional<Failure> send(Receiver receiver, byte[] body) throws InterruptedException {
         HttpRequest request;
         try {
             request = request(receiver, body);

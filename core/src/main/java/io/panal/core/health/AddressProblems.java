@@ -1,0 +1,153 @@
+package io.panal.core.health;
+
+import io.panal.core.manager.addresses.AddressCandidates;
+import io.panal.core.model.AddressReport;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Cure;
+import io.panal.core.model.MovingAddress;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Judges what the nodes report about one moving address. Only the word of its group counts.
+final class AddressProblems {
+    /// Longer than keepalived's start, and than a hand-over.
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private static final Duration DEFAULT_HEARTBEAT = Duration.ofSeconds(5);
+
+    private final MovingAddress address;
+    private final Cluster cluster;
+    private final List<Node> group;
+    private final List<Node> candidates;
+    private final List<Node> living;
+    private final List<Node> holders;
+
+    /// @param what its cause lacks the address
+    /// @param witnesses it is a problem when these nodes have not changed for `grace`
+    /// @param culprit the node whose own problem explains it
+    private record Fault(Condition what, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
+
+    AddressProblems(MovingAddress address, View view) {
+        this.address = address;
+        cluster = view.cluster().orElseThrow();
+        group = AddressCandidates.group(address, view);
+        candidates = AddressCandidates.of(address, view);
+        living = candidates.stream().filter(node -> !node.isDown()).toList();
+        holders = holders();
+    }
+
+    static List<Problem> of(Observation seen) {
+        return seen.view().movingAddresses().stream()
+                .flatMap(address -> new AddressProblems(address, seen.view()).problems(seen).stream())
+                .toList();
+    }
+
+    /// The newest last. A node without a daemon still holds the address if another one hears it.
+    private List<Node> holders() {
+        List<Node> claiming = group.stream()
+                .filter(node -> state(node).heldSince().isPresent())
+                .sorted(Comparator.comparing(node -> state(node).heldSince().orElseThrow()))
+                .toList();
+        List<Node> ready = claiming.stream().filter(node -> node.status().state() == Node.State.READY).toList();
+        if (!ready.isEmpty() || living.stream().noneMatch(node -> state(node).isReady())) {
+            return ready;
+        }
+        return Stream.concat(claiming.reversed().stream(), group.stream().filter(Node::isDown)).limit(1).toList();
+    }
+
+    private AddressReport.State state(Node node) {
+        return node.addressReport()
+                .stateOf(address.address())
+                .orElseGet(() -> new AddressReport.State(address.address(), Optional.empty(), false, ""));
+    }
+
+    AddressStatus status() {
+        Optional<Node> holder = holders.reversed().stream().findFirst();
+        boolean isStarting = living.stream().map(this::state).anyMatch(state -> !state.isReady() && state.error().isEmpty());
+        String faults = faults().stream().map(fault -> fault.what().cause()).collect(Collectors.joining("; "));
+        String well = isStarting ? "starting" : "ok";
+        return new AddressStatus(
+                address.address(),
+                holder.map(Node::hostname).orElse(""),
+                holder.flatMap(node -> state(node).heldSince()),
+                living.stream().map(Node::hostname).sorted().toList(),
+                address.constraints(),
+                address.hook(),
+                !isStarting && holders.size() == 1 && state(holders.getFirst()).isReady(),
+                faults.isEmpty() ? well : faults);
+    }
+
+    private List<Problem> problems(Observation seen) {
+        var object = new Problem.Subject("address", address.address(), address.address());
+        List<Problem> found = new ArrayList<>();
+        for (Fault fault : faults()) {
+            Instant since = fault.witnesses().stream()
+                    .map(node -> node.meta().updatedAt())
+                    .reduce(cluster.meta().updatedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            if (fault.grace().isZero() || seen.hasLasted(since, fault.grace())) {
+                String cause = "address %s: %s".formatted(address.address(), fault.what().cause());
+                found.add(Problem.of(object, fault.what().withCause(cause).withSince(seen.dated(since))).following(fault.culprit()));
+            }
+        }
+        return found;
+    }
+
+    private List<Fault> faults() {
+        List<Fault> found = new ArrayList<>();
+        Optional<Node> lost = candidates.stream().filter(Node::isDown).findFirst();
+        if (holders.isEmpty()) {
+            Condition none = living.isEmpty()
+                    ? Condition.critical(Kind.NETWORKS, "no holder, because no node that is up is a candidate", moreCandidates(lost))
+                    : Condition.critical(Kind.NETWORKS, "no holder among " + names(living), "on these nodes, read the file addresses/%s/log in /run/panal".formatted(address.address()));
+            found.add(new Fault(none.withSubject("holder"), candidates, living.isEmpty() ? Duration.ZERO : GRACE, living.isEmpty() ? lost : Optional.empty()));
+        }
+        if (holders.size() > 1) {
+            Condition several = Condition.critical(
+                    Kind.NETWORKS,
+                    "%d holders: %s".formatted(holders.size(), names(holders)),
+                    "they do not hear each other, so let IP protocol 112 (VRRP) pass between them; `panal doctor --fix` opens a node's own firewall");
+            // A holder that has lost its power counts as ready until its heartbeats are missed.
+            Duration heartbeat = cluster.spec().dispatcher().heartbeatPeriod().filter(Duration::isPositive).orElse(DEFAULT_HEARTBEAT);
+            found.add(new Fault(several.withSubject("holders"), holders, heartbeat.multipliedBy(4), Optional.empty()));
+        }
+        living.stream().filter(node -> !state(node).error().isEmpty()).map(this::failure).forEach(found::add);
+        if (living.size() == 1) {
+            Condition single = Condition.warning(Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), moreCandidates(lost));
+            found.add(new Fault(single.withSubject("candidates"), group, Duration.ZERO, lost));
+        }
+        return found;
+    }
+
+    private Fault failure(Node node) {
+        String cause = "on %s, %s".formatted(node.hostname(), state(node).error());
+        String cure = Cure.REMOVE_PROXY_CAUSE.text();
+        Condition what = holders.contains(node) ? Condition.critical(Kind.NETWORKS, cause, cure) : Condition.warning(Kind.NETWORKS, cause, cure);
+        return new Fault(what.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
+    }
+
+    private String moreCandidates(Optional<Node> lost) {
+        String constraints = address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
+        return lost.map(node -> "start node " + node.hostname())
+                .or(() -> group.stream()
+                        .filter(node -> !candidates.contains(node))
+                        .findFirst()
+                        .map(node -> "run `docker node update --availability active %s`".formatted(node.id())))
+                .orElse("add a node in its subnet" + constraints + (address.hook().isEmpty() ? "" : ", with the labels that the hook names"));
+    }
+
+    private static String names(List<Node> nodes) {
+        return Problems.some(nodes.stream().map(Node::hostname).toList());
+    }
+}

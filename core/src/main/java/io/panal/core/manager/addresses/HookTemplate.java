@@ -1,0 +1,80 @@
+package io.panal.core.manager.addresses;
+
+import io.panal.core.agent.AddressOrder;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The text of a hook's secret: a method and a URL, lines of headers, an empty line, and a body.
+public record HookTemplate(String text) {
+    private static final int CHARACTERS_MAX = 8192;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ *(\\.[^{} ]*) *}}");
+    private static final Pattern REQUEST = Pattern.compile("(?:(GET|POST|PUT|PATCH|DELETE) +)?(https?://\\S+)");
+    private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9_-]+:.*");
+    private static final Pattern WORD = Pattern.compile("[\\w.:/@=+-]{1,255}");
+    private static final String LABEL = ".Node.Labels.";
+
+    public static HookTemplate of(Secret secret) {
+        byte[] content = Base64.getMimeDecoder().decode(secret.spec().data());
+        return new HookTemplate(new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").strip());
+    }
+
+    /// Why it describes no request. The sentence quotes nothing of the secret.
+    public Optional<String> refusal() {
+        if (text.length() > CHARACTERS_MAX) {
+            return Optional.of("it has more than %d characters".formatted(CHARACTERS_MAX));
+        }
+        if (!names().allMatch(name -> name.matches("\\.Address|\\.Node\\.(ID|Hostname|Labels\\..+)"))) {
+            return Optional.of("its placeholders must be {{.Address}}, {{.Node.ID}}, {{.Node.Hostname}} or {{.Node.Labels.NAME}}");
+        }
+        return parse(PLACEHOLDER.matcher(text).replaceAll("x")).isPresent()
+                ? Optional.empty()
+                : Optional.of("write a line such as POST https://example.com/path, then any headers, an empty line, and the body");
+    }
+
+    /// Whether the node has one word for each placeholder.
+    boolean suits(Node node, String address) {
+        return names().allMatch(name -> WORD.matcher(valueOf(name, node, address)).matches());
+    }
+
+    Optional<AddressOrder.Hook> filled(Node node, String address) {
+        return parse(PLACEHOLDER.matcher(text).replaceAll(found -> Matcher.quoteReplacement(valueOf(found.group(1), node, address))));
+    }
+
+    private Stream<String> names() {
+        return PLACEHOLDER.matcher(text).results().map(found -> found.group(1));
+    }
+
+    private static String valueOf(String name, Node node, String address) {
+        return switch (name) {
+            case ".Address" -> address;
+            case ".Node.ID" -> node.id().value();
+            case ".Node.Hostname" -> node.hostname();
+            case String label -> node.spec().labels().getOrDefault(label.substring(LABEL.length()), "");
+        };
+    }
+
+    private static Optional<AddressOrder.Hook> parse(String request) {
+        String[] parts = request.split("\n\n", 2);
+        List<String> head = List.of(parts[0].split("\n", -1));
+        List<String> headers = head.subList(1, head.size());
+        Matcher first = REQUEST.matcher(head.getFirst().strip());
+        if (!first.matches() || !headers.stream().allMatch(HEADER.asMatchPredicate())) {
+            return Optional.empty();
+        }
+        String method = Objects.requireNonNullElse(first.group(1), "POST");
+        return Optional.of(new AddressOrder.Hook(method, first.group(2), headers, parts.length > 1 ? parts[1] : ""));
+    }
+
+    @Override
+    public String toString() {
+        return "a hook";
+    }
+}

@@ -1,0 +1,145 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.manager.addresses.AddressCandidates;
+import io.panal.core.manager.addresses.HookTemplate;
+import io.panal.core.manager.addresses.IpAddresses;
+import io.panal.core.manager.allocator.Subnet;
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Ipv6Subnet;
+import io.panal.core.model.Membership;
+import io.panal.core.model.MovingAddress;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Commands for moving addresses.
+public final class AddressControl {
+    private static final int CONSTRAINT_CHARACTERS_MAX = 4096;
+
+    /// Examples, and so most other groups, use low numbers.
+    private static final int FIRST_ROUTER_ID = 211;
+
+    private AddressControl() {}
+
+    /// Why the address cannot be added, as far as the state shows. The manager that has the request asks first,
+    /// because a leader of release 0.2.0 cannot read the command.
+    public static Optional<Response> refusal(MovingAddress requested, View view) {
+        String address = requested.address();
+        if (!IpAddresses.unicast(address).equals(Optional.of(address))) {
+            return Optional.of(new Response.Refused(IpAddresses.refusal(address)));
+        }
+        if (view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))) {
+            return Optional.of(new Response.Conflict("address %1$s exists already: to change it, run `panal address rm %1$s` first".formatted(address)));
+        }
+        return view.nodes().all().stream()
+                .filter(node -> node.status().addr().equals(address) || node.addressReport().hosts().anyMatch(address::equals))
+                .findFirst()
+                .map(node -> inUse(address, "node " + node.hostname()))
+                .or(() -> oldManager(view)
+                        .or(() -> wrongSettings(requested, view))
+                        .or(() -> wrongHook(requested.hook(), view))
+                        .or(() -> lackOfCandidates(requested, view))
+                        .map(Response.Refused::new));
+    }
+
+    public static Response inUse(String address, String user) {
+        return new Response.Conflict("address %s is in use by %s: choose one that no host has, and that no DHCP server gives away".formatted(address, user));
+    }
+
+    private static Optional<String> oldManager(View view) {
+        return view.managers().stream()
+                .filter(node -> node.membership().report().flatMap(Membership.Report::addresses).isEmpty())
+                .findFirst()
+                .map(node -> "manager %s has not reported that it knows moving addresses: upgrade all managers first".formatted(node.hostname()));
+    }
+
+    private static Optional<String> wrongSettings(MovingAddress requested, View view) {
+        if (view.movingAddresses().size() >= MovingAddress.COUNT_MAX) {
+            return Optional.of("a swarm has at most %d moving addresses".formatted(MovingAddress.COUNT_MAX));
+        }
+        if (String.join(" ", requested.constraints()).length() > CONSTRAINT_CHARACTERS_MAX) {
+            return Optional.of("the constraints have more than %d characters".formatted(CONSTRAINT_CHARACTERS_MAX));
+        }
+        try {
+            for (String expression : requested.constraints()) {
+                var _ = Constraint.parse(expression);
+            }
+            return Optional.empty();
+        } catch (Constraint.Malformed malformed) {
+            return Optional.of("invalid constraint: " + malformed.getMessage());
+        }
+    }
+
+    private static Optional<String> wrongHook(String name, View view) {
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Secret> secret = view.secretNamed(name);
+        if (secret.isEmpty()) {
+            return Optional.of("the hook's secret does not exist: create it with `docker secret create NAME FILE`, and give its name");
+        }
+        return secret.get().isOfDeployer()
+                ? Optional.of("secret %s is a deployer's: create the hook's secret yourself".formatted(name))
+                : HookTemplate.of(secret.get()).refusal().map(reason -> "secret %s describes no request: %s".formatted(name, reason));
+    }
+
+    private static Optional<String> lackOfCandidates(MovingAddress requested, View view) {
+        if (view.nodes().all().stream().allMatch(node -> AddressCandidates.source(requested, node).isEmpty())) {
+            String known = view.nodes().all().stream()
+                    .flatMap(node -> node.addressReport().interfaces().stream())
+                    .flatMap(cidr -> Subnet.parse(cidr).map(Subnet::toString).or(() -> Ipv6Subnet.parse(cidr).map(Ipv6Subnet::toString)).stream())
+                    .distinct()
+                    .limit(8)
+                    .collect(Collectors.joining(", "));
+            return Optional.of("address %s is outside the nodes' subnets (%s), or no address for a host there: choose a free one inside, or give --hook if a provider routes it".formatted(requested.address(), known));
+        }
+        return AddressCandidates.of(requested, view).stream().allMatch(Node::isDown)
+                ? Optional.of("no node can hold %s: each one in its subnet is down, is drained, or fails a constraint%s".formatted(requested.address(), requested.hook().isEmpty() ? "" : ", or lacks a label that the hook names"))
+                : Optional.empty();
+    }
+
+    static Response add(Command.AddAddress command, Turn turn) {
+        MovingAddress requested = command.address();
+        Optional<Response> refusal = refusal(requested, turn.view());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        List<MovingAddress> all = new ArrayList<>(turn.view().movingAddresses());
+        int routerId = IntStream.range(0, 255)
+                .mapToObj(step -> (FIRST_ROUTER_ID - 1 + step) % 255 + 1)
+                .filter(id -> all.stream().noneMatch(known -> known.routerId() == id))
+                .min(Comparator.comparing(command.foreignRouterIds()::contains))
+                .orElseThrow();
+        all.add(new MovingAddress(requested.address(), requested.constraints(), requested.hook(), routerId));
+        return store(all, turn);
+    }
+
+    /// Why the address cannot be removed.
+    public static Optional<Response> absence(String address, View view) {
+        return view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))
+                ? Optional.empty()
+                : Optional.of(new Response.Missing("there is no moving address %s: see `panal address ls`".formatted(Printable.line(address, 64))));
+    }
+
+    static Response remove(Command.RemoveAddress command, Turn turn) {
+        List<MovingAddress> rest = turn.view().movingAddresses().stream()
+                .filter(known -> !known.address().equals(command.address()))
+                .toList();
+        return absence(command.address(), turn.view()).orElseGet(() -> store(rest, turn));
+    }
+
+    private static Response store(List<MovingAddress> all, Turn turn) {
+        Cluster cluster = turn.view().cluster().orElseThrow();
+        turn.put(cluster.withMovingAddresses(all));
+        return Responses.done(cluster.id());
+    }
+}

@@ -1,0 +1,144 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.AddressOrder;
+import io.panal.core.health.AddressStatus;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.AddressReport;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.MovingAddress;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Secret;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The leader's part in moving addresses. `node2` fails the constraint.
+class MovingAddressesTest {
+    private static final String ADDRESS = "192.0.2.10";
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+
+    @BeforeEach
+    void reportInterfaces() {
+        IntStream.range(0, 3).forEach(this::report);
+    }
+
+    private void report(int node, AddressReport.State... states) {
+        var interfaces = List.of("192.0.2.10%d/24".formatted(node), "2001:db8::10%d/64".formatted(node), "}\n/0", "::::/999");
+        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "").withAddresses(new AddressReport(interfaces, List.of(states))));
+        cluster.reopen(cluster.nodes.get(new Id<Node>("node" + node)));
+        cluster.settle();
+    }
+
+    private AddressReport.State state(boolean holds) {
+        return new AddressReport.State(ADDRESS, holds ? Optional.of(cluster.now) : Optional.empty(), true, "");
+    }
+
+    private Response add(String address, String hook) {
+        if (!hook.isEmpty()) {
+            String data = Base64.getEncoder().encodeToString(hook.getBytes(StandardCharsets.UTF_8));
+            cluster.ask(new Command.CreateSecret(new Id<>("s"), new Secret.SecretSpec("hook", Map.of(), data, Optional.empty(), Optional.empty())));
+        }
+        return cluster.ask(new Command.AddAddress(new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0), List.of()));
+    }
+
+    private List<AddressOrder> orders(int node) {
+        return cluster.settle().nodes.get(new Id<Node>("node" + node)).told.orElseThrow().network().addresses();
+    }
+
+    private List<String> causesAfter(int seconds) {
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now.plusSeconds(seconds), Duration.ZERO)).stream()
+                .filter(problem -> problem.object().type().equals("address"))
+                .map(Problem::cause)
+                .toList();
+    }
+
+    @ParameterizedTest(name = "{0} with the hook {1}: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            192.0.2.10     | ''                              | Done
+            2001:db8::10   | ''                              | Done
+            192.0.2.255    | ''                              | outside
+            2001:db8::     | ''                              | outside
+            2001:db8:1::10 | ''                              | outside
+            192.0.2.010    | ''                              | no address for a host
+            224.0.0.18     | https://a.test                  | no address for a host
+            fe80::1        | https://a.test                  | no address for a host
+            192.0.2.102    | ''                              | in use by node host-node2
+            203.0.113.9    | https://a.test                  | Done
+            203.0.113.9    | file:///etc/passwd              | describes no request
+            203.0.113.9    | https://a.test/{{.Node}}        | its placeholders must be
+            203.0.113.9    | https://a/{{.Node.Labels.none}} | lacks a label
+            """)
+    void takesOnlyAnAddressThatANodeCanHold(String address, String hook, String expected) {
+        assertThat(add(address, hook).toString()).contains(expected);
+    }
+
+    @Test
+    void aManagerOfThePreviousReleasePreventsAddresses() {
+        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", ""));
+        cluster.reopen(cluster.nodes.get(FakeCluster.MANAGER));
+        cluster.settle();
+
+        assertThat(add(ADDRESS, "").toString()).contains("upgrade all managers first");
+    }
+
+    @Test
+    void onlyCandidatesGetTheHook() {
+        add(ADDRESS, "https://a.test/{{.Node.ID}}");
+        assertThat(orders(1).getFirst().hook().orElseThrow().url()).isEqualTo("https://a.test/node1");
+        assertThat(orders(2)).isEmpty();
+
+        cluster.updateNode(new Id<>("node1"), Node.Availability.DRAIN);
+
+        assertThat(orders(1)).isEmpty();
+        assertThat(orders(0).getFirst().group()).containsExactly("192.0.2.100", "192.0.2.101");
+    }
+
+    @Test
+    void theWordOfANodeThatIsNoCandidateDoesNotCount() {
+        add(ADDRESS, "");
+        report(2, state(true));
+        assertThat(causesAfter(0)).isEmpty();
+        assertThat(causesAfter(60)).singleElement().asString().contains("no holder");
+
+        report(0, state(true));
+        assertThat(causesAfter(60)).isEmpty();
+    }
+
+    @Test
+    void twoHoldersAreAProblemOnlyWhenADeadOneWouldBeDown() {
+        add(ADDRESS, "");
+        report(0, state(true));
+        report(1, state(true));
+
+        assertThat(causesAfter(17)).isEmpty();
+        assertThat(causesAfter(21)).singleElement().asString().contains("2 holders");
+    }
+
+    @Test
+    void aNodeWithoutADaemonIsTheHolderWhileAnotherHearsIt() {
+        add(ADDRESS, "");
+        report(0, state(false));
+        report(1, state(true));
+        cluster.nodes.get(new Id<Node>("node1")).isUp = false;
+        cluster.advance(Duration.ofMinutes(1));
+
+        assertThat(AddressStatus.all(cluster.view).getFirst().holder()).isEqualTo("host-node1");
+        assertThat(causesAfter(60)).singleElement().asString().contains("a single candidate");
+    }
+}

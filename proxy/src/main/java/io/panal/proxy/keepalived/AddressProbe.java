@@ -1,0 +1,95 @@
+package io.panal.proxy.keepalived;
+
+import io.panal.core.manager.control.AddressControl;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.MovingAddress;
+import io.panal.core.text.Printable;
+import io.panal.kernel.netlink.Neighbours;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.plan.Cidr;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What a candidate finds before an address is added.
+///
+/// @param user who answers at the address; empty if nobody does
+/// @param routerIds the VRRP groups of the host's own keepalived, which would read Panal's packets too
+public record AddressProbe(String user, List<Integer> routerIds) {
+    private static final Path SETTINGS = Path.of("/etc/keepalived");
+    private static final Pattern ROUTER_ID = Pattern.compile("virtual_router_id\\s+([0-9]{1,3})");
+    private static final int DISCARD_PORT = 9;
+
+    /// The kernel asks a second time after one second.
+    private static final int TIMEOUT_MILLIS = 1200;
+
+    public AddressProbe {
+        user = Printable.line(user, 60).replace('`', '"');
+        routerIds = List.copyOf(routerIds).stream().limit(255).toList();
+    }
+
+    public static AddressProbe of(MovingAddress requested) throws IOException, InterruptedException {
+        InetAddress address = InetAddress.ofLiteral(requested.address());
+        if (NetworkInterface.getByInetAddress(address) != null) {
+            return new AddressProbe("one of the nodes", List.of());
+        }
+        if (requested.hook().isEmpty()) {
+            return new AddressProbe(neighbour(address).map("the host with the MAC "::concat).orElse(""), foreignIds());
+        }
+        // A cloud's network may answer ARP for every address.
+        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that answers there" : "", foreignIds());
+    }
+
+    /// What several nodes have found; empty if none has answered.
+    public static Optional<AddressProbe> joined(List<Future<AddressProbe>> responses) {
+        return responses.stream()
+                .filter(response -> response.state() == Future.State.SUCCESS)
+                .map(Future::resultNow)
+                .reduce((one, other) -> new AddressProbe(
+                        one.user.isEmpty() ? other.user : one.user,
+                        Stream.concat(one.routerIds.stream(), other.routerIds.stream()).distinct().toList()));
+    }
+
+    public static Optional<Response> refusal(Optional<AddressProbe> found, MovingAddress requested) {
+        if (found.isEmpty()) {
+            return Optional.of(new Response.Unavailable("no candidate could check whether the address is free: run `panal doctor`, and try again"));
+        }
+        return found.filter(probe -> !probe.user.isEmpty()).map(probe -> AddressControl.inUse(requested.address(), probe.user));
+    }
+
+    /// Has the kernel ask by ARP or neighbour discovery, which a host answers also behind a firewall.
+    private static Optional<String> neighbour(InetAddress address) throws IOException, InterruptedException {
+        try (Netlink route = Netlink.route(NetworkNamespace.ofProcess()); var socket = new DatagramSocket()) {
+            route.send(Routes.addresses(route).stream()
+                    .filter(held -> new Cidr(held.address(), held.prefix()).contains(address))
+                    .map(held -> Neighbours.removeNeighbour(held.link(), address))
+                    .toList());
+            socket.send(new DatagramPacket(new byte[1], 1, address, DISCARD_PORT));
+            Thread.sleep(TIMEOUT_MILLIS);
+            return Neighbours.reachable(route, address);
+        }
+    }
+
+    private static List<Integer> foreignIds() throws IOException {
+        List<Integer> found = new ArrayList<>();
+        try (Stream<Path> files = Files.isDirectory(SETTINGS) ? Files.walk(SETTINGS) : Stream.empty()) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                ROUTER_ID.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(match -> found.add(Integer.valueOf(match.group(1))));
+            }
+        }
+        return found;
+    }
+}

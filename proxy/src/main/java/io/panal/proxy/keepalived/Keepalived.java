@@ -1,0 +1,249 @@
+package io.panal.proxy.keepalived;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.agent.AddressOrder;
+import io.panal.core.model.AddressReport;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
+import io.panal.kernel.system.CommandLines;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.ProcessStatus;
+import io.panal.network.dataplane.HostAddresses;
+import io.panal.proxy.keepalived.KeepalivedFiles.Stored;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import io.panal.kernel.time.Deadline;
+
+/// Makes the keepalived of one address match its order. Only one thread at a time may use it.
+///
+/// The daemon starts `watch.sh` in a session of its own, and that starts keepalived. Both outlive the daemon.
+final class Keepalived {
+    private static final System.Logger LOG = System.getLogger(Keepalived.class.getName());
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
+    private static final int PEERS_MAX = 64;
+    private static final int PING_TIMEOUT_MILLIS = 200;
+    private static final int PINGS_FOR_CONTACT = 3;
+
+    private final KeepalivedFiles files;
+    private final InetAddress address;
+    private Stored desired;
+    private boolean isWritten;
+    private Optional<ProcessHandle> watcher;
+    private Deadline retry = Deadline.after(Duration.ZERO);
+    private Deadline started = Deadline.after(START_TIMEOUT);
+    private Deadline frozen = Deadline.after(FREEZE_TIMEOUT);
+    private Optional<Instant> heldSince = Optional.empty();
+    private String error = "";
+    private int answeredPings;
+    private int lostPings;
+
+    /// Adopts the processes of an earlier daemon.
+    Keepalived(KeepalivedFiles files, Stored first) {
+        this.files = files;
+        desired = first;
+        address = InetAddress.ofLiteral(first.order().address());
+        watcher = ProcessHandle.allProcesses().filter(this::isWatcher).findFirst();
+        HostAddresses.noteMoving(address, true);
+    }
+
+    /// Whether the running process can take this order by a reload.
+    boolean suits(AddressOrder order) {
+        AddressOrder present = desired.order();
+        return order.address().equals(present.address()) && order.source().equals(present.source()) && order.routerId() == present.routerId();
+    }
+
+    /// Former peers stay: one that has not heard of its removal would take the silence for the holder's death.
+    void order(AddressOrder order, boolean hasRoutes) {
+        List<String> peers = Stream.concat(order.group().stream(), desired.peers().stream())
+                .filter(peer -> !peer.equals(order.source()))
+                .distinct()
+                .limit(PEERS_MAX)
+                .toList();
+        var next = new Stored(desired.boot(), order, peers, hasRoutes);
+        isWritten &= next.equals(desired);
+        desired = next;
+    }
+
+    /// Starts what does not run, and renews the lease.
+    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader) throws InterruptedException {
+        String name = desired.order().address();
+        try {
+            follow(present.stream().anyMatch(held -> held.address().equals(address)));
+            if (retry.isOver()) {
+                run(hasLeader);
+                error = "";
+            }
+            return state();
+        } catch (IOException failed) {
+            if (!error.equals(failed.getMessage())) {
+                LOG.log(WARNING, () -> "cannot run keepalived address=%s reason=%s".formatted(name, failed.getMessage()));
+            }
+            error = String.valueOf(failed.getMessage());
+            retry = Deadline.after(RETRY_DELAY);
+            isWritten = false;
+            return new AddressReport.State(name, heldSince, false, error);
+        }
+    }
+
+    private void follow(boolean isHeld) throws IOException {
+        if (isHeld != heldSince.isPresent()) {
+            LOG.log(INFO, () -> "address %s address=%s".formatted(isHeld ? "taken" : "given up", desired.order().address()));
+            Instant since = files.read("state").equals("MASTER") ? Files.getLastModifiedTime(files.path("state")).toInstant() : Instant.now();
+            heldSince = isHeld ? Optional.of(since.truncatedTo(ChronoUnit.MILLIS)) : Optional.empty();
+        }
+    }
+
+    private void run(boolean hasLeader) throws IOException, InterruptedException {
+        if (!isWritten) {
+            Programs.require("keepalived");
+            if (desired.order().hook().isPresent()) {
+                Programs.require("curl");
+            }
+            files.store(desired, device());
+            isWritten = true;
+        }
+        // Different priorities keep two candidates from taking over in the same moment.
+        List<String> group = desired.order().group();
+        int rank = 240 - group.indexOf(desired.order().source()) * (120 / group.size());
+        int bonus = (hasLeader ? 1 : 0) + (hasContact() ? 2 : 0);
+        files.write("lease", System.nanoTime() + " " + rank + " " + bonus + "\n");
+        files.limitLog();
+        if (!isRunning()) {
+            kill();
+            files.write("state", "");
+            files.write("watch.sh", KeepalivedFiles.resource("watch.sh"));
+            watcher = Optional.of(Programs.builder(List.of("setsid", "bash", files.path("watch.sh").toString(), KeepalivedFiles.withPrefix(desired.order().address()), device()))
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(files.path("log").toFile()))
+                    .start()
+                    .toHandle());
+            frozen = Deadline.after(FREEZE_TIMEOUT);
+            retry = Deadline.after(STOP_TIMEOUT);
+        }
+    }
+
+    /// A node that is cut off takes the address too. When it returns, the holder that had company keeps it.
+    private boolean hasContact() {
+        List<String> peers = desired.peers();
+        if (heldSince.isPresent() && !peers.isEmpty() && isAnswering(peers.get(Math.floorMod(lostPings, peers.size())))) {
+            answeredPings = Math.min(answeredPings + 1, PINGS_FOR_CONTACT);
+        } else {
+            answeredPings = 0;
+            lostPings++;
+        }
+        return answeredPings == PINGS_FOR_CONTACT;
+    }
+
+    private static boolean isAnswering(String peer) {
+        try {
+            return InetAddress.ofLiteral(peer).isReachable(PING_TIMEOUT_MILLIS);
+        } catch (IOException noRoute) {
+            return false;
+        }
+    }
+
+    private String device() throws IOException {
+        String source = desired.order().source();
+        // An address with a label has an interface such as eth0:1.
+        return Optional.ofNullable(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(source)))
+                .map(device -> device.getName().replaceFirst(":.*", ""))
+                .orElseThrow(() -> new IOException("no interface has the address " + source));
+    }
+
+    private AddressReport.State state() throws IOException {
+        String state = files.read("state");
+        String hook = files.read("hook-error");
+        boolean isWorking = state.equals(heldSince.isPresent() ? "MASTER" : "BACKUP");
+        if (isWorking || !error.isEmpty()) {
+            started = Deadline.after(START_TIMEOUT);
+        }
+        String reason = error;
+        if (hook.contains(" ")) {
+            reason = hookError(hook.split(" ", 2));
+        } else if (started.isOver()) {
+            reason = state.equals("FAULT") ? "its interface is down" : "keepalived does not work: see " + files.path("log");
+        }
+        return new AddressReport.State(desired.order().address(), heldSince, isWorking && hook.isEmpty() && reason.isEmpty(), reason);
+    }
+
+    /// @param result curl's exit status and the server's status. curl's own words would quote the secret
+    private static String hookError(String[] result) {
+        return "the hook is not accepted: " + switch (result[0]) {
+            case "0" -> "its server answers with status " + result[1];
+            case "6" -> "its host name is unknown";
+            case "7" -> "its server takes no connection";
+            case "28" -> "its server does not answer within 10 s";
+            case "60" -> "its server's certificate is not trusted";
+            case String other -> "curl ends with status " + other;
+        };
+    }
+
+    private boolean isRunning() {
+        Optional<ProcessStatus> status = watcher.filter(this::isWatcher).flatMap(process -> ProcessStatus.of((int) process.pid()));
+        if (status.filter(ProcessStatus::isHeld).isEmpty()) {
+            frozen = Deadline.after(FREEZE_TIMEOUT);
+        }
+        return status.isPresent() && !frozen.isOver();
+    }
+
+    private boolean isWatcher(ProcessHandle process) {
+        return hasWords(process, "bash", "watch.sh");
+    }
+
+    /// A container or a machine may have a process with the same command line.
+    private boolean hasWords(ProcessHandle process, String word, String file) {
+        try {
+            return CommandLines.of(process).contains(word + "\0" + files.path(file) + "\0")
+                    && Files.isSameFile(Path.of("/proc/" + process.pid() + "/ns/pid"), Path.of("/proc/self/ns/pid"));
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    private void kill() throws IOException {
+        ProcessHandle.allProcesses()
+                .filter(process -> isWatcher(process) || hasWords(process, "--use-file", "vrrp.conf"))
+                .forEach(ProcessHandle::destroyForcibly);
+        try (Netlink route = Netlink.route(NetworkNamespace.ofProcess())) {
+            route.send(Routes.addresses(route).stream()
+                    .filter(held -> held.address().equals(address) && held.prefix() == 8 * address.getAddress().length)
+                    .map(Routes::removeAddress)
+                    .toList());
+        }
+    }
+
+    /// Hands the address over, and leaves nothing behind.
+    void remove() throws InterruptedException {
+        var handover = new Handover(desired.order());
+        try {
+            if (files.read("state").equals("MASTER")) {
+                handover.begin();
+            }
+            watcher.ifPresent(ProcessHandle::destroy);
+            for (Deadline end = Deadline.after(STOP_TIMEOUT); isRunning() && !end.isOver(); ) {
+                Thread.sleep(10);
+            }
+            kill();
+            follow(false);
+            HostAddresses.noteMoving(address, false);
+            FileTrees.delete(files.directory());
+            handover.end();
+        } catch (IOException failed) {
+            LOG.log(WARNING, () -> "could not clean up after keepalived reason=" + failed.getMessage());
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.panal.proxy.keepalived;
+
+import io.panal.core.agent.AddressOrder;
+import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.PathIdentity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The directory through which the daemon, `watch.sh` and keepalived speak about one address.
+record KeepalivedFiles(Path directory) {
+    private static final long LOG_BYTES_MAX = 256 << 10;
+
+    /// What the next daemon goes on with.
+    ///
+    /// @param boot names the running kernel and its network, because the directory may outlast them
+    /// @param peers the addresses to which the holder advertises
+    record Stored(String boot, AddressOrder order, List<String> peers, boolean hasRoutes) {}
+
+    static String boot() throws IOException {
+        return PathIdentity.of(Path.of("/proc/self/ns/net"));
+    }
+
+    Path path(String name) {
+        return directory.resolve(name);
+    }
+
+    /// @return empty if it is of another boot, or unreadable
+    Optional<Stored> load() {
+        try {
+            Stored stored = Codec.BINARY.read(Files.readAllBytes(path("order")), Stored.class);
+            return stored.boot().equals(boot()) ? Optional.of(stored) : Optional.empty();
+        } catch (IOException | Codec.Malformed _) {
+            return Optional.empty();
+        }
+    }
+
+    /// keepalived gets only a configuration that it has checked.
+    void store(Stored stored, String device) throws IOException, InterruptedException {
+        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        write("order", Codec.BINARY.write(stored));
+        write("hook", stored.order().hook().map(KeepalivedFiles::curlOptions).orElse(""));
+        if (stored.hasRoutes()) {
+            write("routes", "");
+        } else {
+            Files.deleteIfExists(path("routes"));
+        }
+        String configuration = configuration(stored, device);
+        if (!configuration.strip().equals(read("vrrp.conf"))) {
+            write("next.conf", configuration);
+            Programs.run("keepalived", "--config-test", "--use-file", path("next.conf").toString());
+            Files.move(path("next.conf"), path("vrrp.conf"), StandardCopyOption.ATOMIC_MOVE);
+            write("reload", "");
+        }
+    }
+
+    private String configuration(Stored stored, String device) throws IOException {
+        AddressOrder order = stored.order();
+        // Without a peer keepalived would use multicast. Packets to the moving address stay on its holder.
+        return resource("vrrp.conf")
+                .replace("@DIRECTORY@", directory.toString())
+                .replace("@DEVICE@", device)
+                .replace("@ROUTER_ID@", Integer.toString(order.routerId()))
+                .replace("@SOURCE@", order.source())
+                .replace("@PEERS@", stored.peers().isEmpty() ? order.address() : stored.peers().stream().sorted().collect(Collectors.joining("\n        ")))
+                .replace("@ADDRESS@", withPrefix(order.address()));
+    }
+
+    static String withPrefix(String address) {
+        return address + (address.contains(":") ? "/128" : "/32");
+    }
+
+    /// In a file, because everybody may read a command line.
+    private static String curlOptions(AddressOrder.Hook hook) {
+        boolean hasBody = !hook.body().isEmpty() || !hook.method().equals("GET");
+        return option("request", hook.method())
+                + option("url", hook.url())
+                + hook.headers().stream().map(header -> option("header", header)).collect(Collectors.joining())
+                + (hasBody ? option("data-raw", hook.body()) : "");
+    }
+
+    private static String option(String name, String text) {
+        return name + " = \"" + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + "\"\n";
+    }
+
+    static String resource(String name) throws IOException {
+        try (InputStream in = Objects.requireNonNull(KeepalivedFiles.class.getResourceAsStream(name))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /// @return the empty text for a missing file
+    String read(String name) throws IOException {
+        return Files.exists(path(name)) ? Files.readString(path(name)).strip() : "";
+    }
+
+    void write(String name, String text) throws IOException {
+        write(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void write(String name, byte[] content) throws IOException {
+        Files.move(Files.write(path("draft"), content), path(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// The directory is in memory.
+    void limitLog() throws IOException {
+        if (path("log").toFile().length() > LOG_BYTES_MAX) {
+            Files.write(path("log"), new byte[0]);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.panal.proxy.keepalived;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Runs the distribution's programs.
+final class Programs {
+    private static final String PATH = Objects.requireNonNullElse(System.getenv("PATH"), "") + ":/usr/sbin:/sbin";
+
+    private Programs() {}
+
+    /// @throws IOException if the host lacks it, with a message for the user
+    static void require(String name) throws IOException {
+        if (Stream.of(PATH.split(":")).noneMatch(directory -> Files.isExecutable(Path.of(directory, name)))) {
+            throw new IOException("%1$s is missing: install it, on Debian with apt-get install %1$s".formatted(name));
+        }
+    }
+
+    /// Without systemd's variables, by which keepalived would speak for the daemon.
+    static ProcessBuilder builder(List<String> words) {
+        var builder = new ProcessBuilder(words).redirectInput(Path.of("/dev/null").toFile()).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> !name.matches("(?i)(https?|no)_proxy"));
+        builder.environment().put("PATH", PATH);
+        return builder;
+    }
+
+    /// @throws IOException with its output, if it fails
+    static void run(String... words) throws IOException, InterruptedException {
+        Process process = builder(Stream.concat(Stream.of("timeout", "-s", "KILL", "10"), Stream.of(words)).toList()).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException("%s fails: %s".formatted(words[0], output.strip()));
+        }
+    }
+}
