@@ -88,7 +88,7 @@ this.addresses = addresses;
         var checks = new HostChecks(all, node::reportConditions);
         running = Optional.of(new Running(node, checks, disks, processors));
         checks.start();
-        addresses.start(() -> node.session() == NodeFacts.Session.OPEN, node::reportConditions);
+        addresses.start(() -> node.session() == NodeFacts.Session.OPEN, () -> around, node::reportConditions);
     }
 
     @Override

@@ -161,6 +161,7 @@ class AddressIT {
             String port = link.split("[ @]", 3)[1];
             Commands.run("ip", "link", "set", port, "nomaster").must();
             Eventually.asserted(() -> assertThat(listed()).contains("%s %2$s %2$s a single".formatted(address, other(cut))));
+            Eventually.is("the priority of a holder with company", "252", () -> place.inside(other(cut), "cat /run/panal/addresses/*/priority").must());
             Commands.run("ip", "link", "set", port, "master", link.replaceFirst(".* master (\\S+) .*", "$1")).must();
             awaitTwoCandidates();
             assertThat(holder()).isEqualTo(other(cut));
@@ -169,10 +170,9 @@ class AddressIT {
 
     @Test
     void twoHoldersAreAProblemUntilTheFirewallIsOpened() {
-        String deaf = other(holder());
-        place.inside(deaf, "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'").must();
+        EDGES.forEach(machine -> place.inside(machine, "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'").must());
         awaitProblem("2 holders: three, two", "protocol 112");
-        place.inside(deaf, "nft delete table ip deaf").must();
+        EDGES.forEach(machine -> place.inside(machine, "nft delete table ip deaf").must());
         awaitTwoCandidates();
     }
 

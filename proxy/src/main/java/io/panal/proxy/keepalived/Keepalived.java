@@ -37,7 +37,7 @@ final class Keepalived {
     private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(5);
     private static final int PEERS_MAX = 64;
     private static final int PING_TIMEOUT_MILLIS = 200;
-    private static final int PINGS_FOR_CONTACT = 3;
+    private static final int PINGS_FOR_CONTACT = 2;
 
     private final KeepalivedFiles files;
     private final InetAddress address;
@@ -80,12 +80,14 @@ final class Keepalived {
     }
 
     /// Starts what does not run, and renews the lease.
-    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader) throws InterruptedException {
+    ///
+    /// @param witnesses other hosts whose answers show that this one is not cut off
+    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses) throws InterruptedException {
         String name = desired.order().address();
         try {
             follow(present.stream().anyMatch(held -> held.address().equals(address)));
             if (retry.isOver()) {
-                run(hasLeader);
+                run((hasLeader ? 1 : 0) + (hasContact(witnesses) ? 2 : 0));
                 error = "";
             }
             return state();
@@ -108,7 +110,8 @@ final class Keepalived {
         }
     }
 
-    private void run(boolean hasLeader) throws IOException, InterruptedException {
+    /// @param bonus is added to a holder's priority
+    private void run(int bonus) throws IOException, InterruptedException {
         if (!isWritten) {
             Programs.require("keepalived");
             if (desired.order().hook().isPresent()) {
@@ -120,7 +123,6 @@ final class Keepalived {
         // Different priorities keep two candidates from taking over in the same moment.
         List<String> group = desired.order().group();
         int rank = 240 - group.indexOf(desired.order().source()) * (120 / group.size());
-        int bonus = (hasLeader ? 1 : 0) + (hasContact() ? 2 : 0);
         files.write("lease", System.nanoTime() + " " + rank + " " + bonus + "\n");
         files.limitLog();
         if (!isRunning()) {
@@ -137,8 +139,8 @@ final class Keepalived {
     }
 
     /// A node that is cut off takes the address too. When it returns, the holder that had company keeps it.
-    private boolean hasContact() {
-        List<String> peers = desired.peers();
+    private boolean hasContact(List<String> witnesses) {
+        List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream()).distinct().toList();
         if (heldSince.isPresent() && !peers.isEmpty() && isAnswering(peers.get(Math.floorMod(lostPings, peers.size())))) {
             answeredPings = Math.min(answeredPings + 1, PINGS_FOR_CONTACT);
         } else {
@@ -151,7 +153,7 @@ final class Keepalived {
     private static boolean isAnswering(String peer) {
         try {
             return InetAddress.ofLiteral(peer).isReachable(PING_TIMEOUT_MILLIS);
-        } catch (IOException noRoute) {
+        } catch (IOException | IllegalArgumentException unreachable) {
             return false;
         }
     }

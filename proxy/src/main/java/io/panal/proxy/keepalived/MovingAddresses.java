@@ -3,12 +3,14 @@ package io.panal.proxy.keepalived;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.agent.AddressOrder;
+import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.model.AddressReport;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.Routes;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.HostAddresses;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
@@ -24,8 +26,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import io.panal.kernel.time.Deadline;
 
 /// This node's part in the swarm's moving addresses. Safe for concurrent use.
 public final class MovingAddresses implements AutoCloseable {
@@ -48,6 +50,7 @@ public final class MovingAddresses implements AutoCloseable {
     private volatile boolean isHostStopping;
     private volatile AddressReport report;
     private volatile BooleanSupplier hasLeader = () -> false;
+    private volatile Supplier<Surroundings> around = () -> Surroundings.NONE;
     private volatile Runnable changed = () -> {};
 
     /// What the last report was made from; only for the thread.
@@ -77,7 +80,8 @@ public final class MovingAddresses implements AutoCloseable {
     }
 
     /// @param reportChanged called when [#report] has changed
-    public void start(BooleanSupplier withLeader, Runnable reportChanged) {
+    public void start(BooleanSupplier withLeader, Supplier<Surroundings> surroundings, Runnable reportChanged) {
+around = surroundings;
         hasLeader = withLeader;
         changed = reportChanged;
         thread.start();
@@ -156,7 +160,7 @@ public final class MovingAddresses implements AutoCloseable {
                 .toList();
         List<AddressReport.State> states = new ArrayList<>();
         for (Keepalived keepalived : running.values()) {
-            states.add(keepalived.match(present, hasLeader.getAsBoolean()));
+            states.add(keepalived.match(present, hasLeader.getAsBoolean(), around.get().peers().stream().map(Surroundings.Peer::address).toList()));
         }
         var next = new AddressReport(present.equals(seen) ? report.interfaces() : interfaces(route), states);
         seen = present;
