@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,7 @@ class VolumeBackupsTest extends OnOneEngine {
 
     private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
         return by.backUp(List.of(new VolumeBackups.Part(
-                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of()))))
+                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of(), false))), () -> true)
                 .getFirst();
     }
 
@@ -131,6 +132,23 @@ class VolumeBackupsTest extends OnOneEngine {
     private static boolean isPaused(String name) {
         return host.containers.named(name).orElseThrow().state() instanceof ContainerState.Running state
                 && state.paused();
+    }
+
+    @Test
+    void aPauseWaitsIfItsPermissionIsWithdrawnDuringTheFirstCopy() throws Exception {
+        Path data = running("member", "sleep 1000");
+        var order = new VolumeOrder.Backup("run", repository, "ours", Map.of(), 0, List.of(), false);
+        var questions = new AtomicInteger();
+
+        backups.backUp(List.of(new VolumeBackups.Part(data, settings("by", "pause"), order)), () -> {
+            int question = questions.incrementAndGet();
+            assertThat(isPaused("member")).isFalse();
+            assertThat(data.resolve("q" + question).toFile().mkdir()).isTrue();
+            return question == 1 || question == 4;
+        });
+
+        host.docker.run("rm", "-f", "member");
+        assertThat(restored("member").resolve("q4")).exists();
     }
 
     @Test
@@ -231,7 +249,7 @@ class VolumeBackupsTest extends OnOneEngine {
         Files.writeString(data.resolve("row"), "production");
         String good = backUp(data, settings).snapshot();
         backups.backUp(List.of(new VolumeBackups.Part(
-                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of()))));
+                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of(), false))), () -> true);
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
@@ -249,10 +267,10 @@ class VolumeBackupsTest extends OnOneEngine {
             parts.add(new VolumeBackups.Part(
                     data,
                     settings,
-                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of())));
+                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of(), false)));
         }
-        backups.backUp(parts);
-        backups.backUp(parts);
+        backups.backUp(parts, () -> true);
+        backups.backUp(parts, () -> true);
         assertThat(snapshots("shrunken")).hasSize(2);
         assertThat(snapshots("companion")).hasSize(2);
     }
