@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user", "volume"),
+            List.of(
+                    "address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user",
+                    "volume"),
             List.of("audit", "completion", "doctor", "info", "network", "registry", "version", "whoami"));
 
     private final List<Subcommand> outside;

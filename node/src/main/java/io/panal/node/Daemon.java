@@ -335,7 +335,7 @@ public final class Daemon {
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
-proxy.addresses().clearForShutdown();
+                    proxy.addresses().clearForShutdown();
                     node.announceShutdown();
                 } else {
                     node.announceRestart();

@@ -34,7 +34,21 @@ public final class AddressCommands {
     private static final ListKind LISTING = new ListKind(
             "*address.addressContext",
             "table {{.Address}}\t{{.Holder}}\t{{.Since}}\t{{.Candidates}}\t{{.Status}}",
-            Map.of("Address", "ADDRESS", "Holder", "HOLDER", "Since", "SINCE", "Candidates", "CANDIDATES", "Status", "STATUS", "Constraints", "CONSTRAINTS", "Hook", "HOOK"));
+            Map.of(
+                    "Address",
+                    "ADDRESS",
+                    "Holder",
+                    "HOLDER",
+                    "Since",
+                    "SINCE",
+                    "Candidates",
+                    "CANDIDATES",
+                    "Status",
+                    "STATUS",
+                    "Constraints",
+                    "CONSTRAINTS",
+                    "Hook",
+                    "HOOK"));
     private static final String ADD_OPTIONS = """
             --constraint list   Only nodes that meet this placement constraint may hold it
             -d, --detach   Exit at once instead of waiting until a node holds it
@@ -44,25 +58,48 @@ public final class AddressCommands {
     private AddressCommands() {}
 
     public static Subcommand group() {
-        return new Subcommand.Group("panal address", "Manage addresses that move to a living node", List.of("add", "ls", "rm"), AddressCommands::find);
+        return new Subcommand.Group(
+                "panal address",
+                "Manage addresses that move to a living node",
+                List.of("add", "ls", "rm"),
+                AddressCommands::find);
     }
 
     private static Optional<Subcommand> find(String name) {
-        return Optional.ofNullable(switch (name) {
-            case "add" -> new Subcommand.Leaf(
-                    CommandUsage.of("panal address add", "[OPTIONS] ADDRESS", "Add a free IP address of the nodes' subnet, which one node holds at a time", ADD_OPTIONS, CommandUsage.Arity.ONE),
-                    AddressCommands::add);
-            case "ls", "list" -> new Subcommand.Leaf(
-                    CommandUsage.of("panal address ls", "[OPTIONS]", "List the addresses and their holders", CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display addresses\n", CommandUsage.Arity.NONE),
-                    AddressCommands::list);
-            case "rm", "remove" -> new Subcommand.Leaf(
-                    CommandUsage.of("panal address rm", "ADDRESS [ADDRESS...]", "Remove addresses", "", CommandUsage.Arity.SOME),
-                    (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
-                        session.engine().delete(Operation.ADDRESS_REMOVE, address(each));
-                        session.out().println(each);
-                    }));
-            default -> null;
-        });
+        return Optional.ofNullable(
+                switch (name) {
+                    case "add" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal address add",
+                                        "[OPTIONS] ADDRESS",
+                                        "Add a free IP address of the nodes' subnet, which one node holds at a time",
+                                        ADD_OPTIONS,
+                                        CommandUsage.Arity.ONE),
+                                AddressCommands::add);
+                    case "ls", "list" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal address ls",
+                                        "[OPTIONS]",
+                                        "List the addresses and their holders",
+                                        CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display addresses\n",
+                                        CommandUsage.Arity.NONE),
+                                AddressCommands::list);
+                    case "rm", "remove" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal address rm",
+                                        "ADDRESS [ADDRESS...]",
+                                        "Remove addresses",
+                                        "",
+                                        CommandUsage.Arity.SOME),
+                                (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
+                                    session.engine().delete(Operation.ADDRESS_REMOVE, address(each));
+                                    session.out().println(each);
+                                }));
+                    default -> null;
+                });
     }
 
     private static String address(String operand) throws CommandFailure {
@@ -71,11 +108,19 @@ public final class AddressCommands {
 
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
         String address = address(arguments.operand(0));
-        session.engine().post(RequestPath.of(Operation.ADDRESS_CREATE, address), Map.of("Constraints", arguments.all("constraint"), "Hook", arguments.text("hook")));
+        session.engine()
+                .post(
+                        RequestPath.of(Operation.ADDRESS_CREATE, address),
+                        Map.of("Constraints", arguments.all("constraint"), "Hook", arguments.text("hook")));
         session.out().println(address);
         if (!arguments.isOn("detach")) {
             JsonObject held = await(address, session);
-            session.err().println("Node %s holds it. Candidates: %s. Status: %s.".formatted(held.text("Holder"), String.join(", ", held.texts("Candidates")), held.text("Status")));
+            session.err()
+                    .println("Node %s holds it. Candidates: %s. Status: %s."
+                            .formatted(
+                                    held.text("Holder"),
+                                    String.join(", ", held.texts("Candidates")),
+                                    held.text("Status")));
         }
         return 0;
     }
@@ -83,7 +128,7 @@ public final class AddressCommands {
     private static JsonObject await(String address, Session session) throws CommandFailure, IOException {
         Duration end = session.elapsed().plus(TIMEOUT);
         for (int settled = 0; ; ) {
-Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
+            Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
             JsonObject status = session.engine().list(Operation.ADDRESS_LIST).stream()
                     .filter(each -> each.text("Address").equals(address))
                     .findFirst()
@@ -93,7 +138,9 @@ Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
                 return status;
             }
             if (settled == 0 && session.elapsed().compareTo(end) > 0) {
-                throw CommandFailure.because("address %s is added, but does not work yet (%s). The nodes keep trying; `panal doctor` says what to do".formatted(address, status.text("Status")));
+                throw CommandFailure.because(
+                        "address %s is added, but does not work yet (%s). The nodes keep trying; `panal doctor` says what to do"
+                                .formatted(address, status.text("Status")));
             }
         }
     }
@@ -105,11 +152,17 @@ Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
             List.of("Address", "Holder", "Hook", "Status").forEach(name -> row.put(name, address.text(name)));
             List.of("Candidates", "Constraints").forEach(name -> row.put(name, String.join(",", address.texts(name))));
             String since = address.text("Since");
-            row.put("Since", since.isEmpty() ? "" : Durations.human(Duration.between(Instant.parse(since), session.now()).toSeconds()) + " ago");
+            row.put(
+                    "Since",
+                    since.isEmpty()
+                            ? ""
+                            : Durations.human(Duration.between(Instant.parse(since), session.now())
+                                            .toSeconds()) + " ago");
             rows.add(row);
         }
         String format = arguments.text("format");
-        session.out().print(LISTING.render(arguments.isOn("quiet") && format.isEmpty() ? "{{.Address}}" : format, rows));
+        session.out()
+                .print(LISTING.render(arguments.isOn("quiet") && format.isEmpty() ? "{{.Address}}" : format, rows));
         return 0;
     }
 }

@@ -30,7 +30,7 @@ public record NetworkOrders(
         List<Network> known,
         List<String> nodes,
         Https https,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) List<AddressOrder> addresses) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AddressOrder> addresses) {
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
@@ -39,7 +39,7 @@ public record NetworkOrders(
         known = List.copyOf(known);
         nodes = nodes == null ? List.of() : List.copyOf(nodes);
         https = https == null ? Https.NONE : https;
-addresses = List.copyOf(addresses);
+        addresses = List.copyOf(addresses);
     }
 
     /// Orders without certificates.

@@ -144,7 +144,8 @@ public final class ClusterApi {
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_FORGET ->
                 PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
-case ADDRESS_LIST -> new ApiResult.Listed(AddressStatus.all(view).stream().map(Codec.JSON::tree));
+            case ADDRESS_LIST ->
+                new ApiResult.Listed(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->
                 new ApiResult.Listed(RouteStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_AUTHORITY -> RouteCalls.authority(view);

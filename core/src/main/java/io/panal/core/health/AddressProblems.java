@@ -3,8 +3,8 @@ package io.panal.core.health;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.model.AddressReport;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
@@ -60,11 +60,15 @@ final class AddressProblems {
                 .filter(node -> state(node).heldSince().isPresent())
                 .sorted(Comparator.comparing(node -> state(node).heldSince().orElseThrow()))
                 .toList();
-        List<Node> ready = claiming.stream().filter(node -> node.status().state() == Node.State.READY).toList();
+        List<Node> ready = claiming.stream()
+                .filter(node -> node.status().state() == Node.State.READY)
+                .toList();
         if (!ready.isEmpty() || living.stream().noneMatch(node -> state(node).isReady())) {
             return ready;
         }
-        return Stream.concat(claiming.reversed().stream(), group.stream().filter(Node::isDown)).limit(1).toList();
+        return Stream.concat(claiming.reversed().stream(), group.stream().filter(Node::isDown))
+                .limit(1)
+                .toList();
     }
 
     private AddressReport.State state(Node node) {
@@ -75,7 +79,9 @@ final class AddressProblems {
 
     AddressStatus status() {
         Optional<Node> holder = holders.reversed().stream().findFirst();
-        boolean isStarting = living.stream().map(this::state).anyMatch(state -> !state.isReady() && state.error().isEmpty());
+        boolean isStarting = living.stream()
+                .map(this::state)
+                .anyMatch(state -> !state.isReady() && state.error().isEmpty());
         String faults = faults().stream().map(fault -> fault.what().cause()).collect(Collectors.joining("; "));
         String well = isStarting ? "starting" : "ok";
         return new AddressStatus(
@@ -97,8 +103,10 @@ final class AddressProblems {
                     .map(node -> node.meta().updatedAt())
                     .reduce(cluster.meta().updatedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
             if (fault.grace().isZero() || seen.hasLasted(since, fault.grace())) {
-                String cause = "address %s: %s".formatted(address.address(), fault.what().cause());
-                found.add(Problem.of(object, fault.what().withCause(cause).withSince(seen.dated(since))).following(fault.culprit()));
+                String cause = "address %s: %s"
+                        .formatted(address.address(), fault.what().cause());
+                found.add(Problem.of(object, fault.what().withCause(cause).withSince(seen.dated(since)))
+                        .following(fault.culprit()));
             }
         }
         return found;
@@ -109,9 +117,18 @@ final class AddressProblems {
         Optional<Node> lost = candidates.stream().filter(Node::isDown).findFirst();
         if (holders.isEmpty()) {
             Condition none = living.isEmpty()
-                    ? Condition.critical(Kind.NETWORKS, "no holder, because no node that is up is a candidate", moreCandidates(lost))
-                    : Condition.critical(Kind.NETWORKS, "no holder among " + names(living), "on these nodes, read the file addresses/%s/log in /run/panal".formatted(address.address()));
-            found.add(new Fault(none.withSubject("holder"), candidates, living.isEmpty() ? Duration.ZERO : GRACE, living.isEmpty() ? lost : Optional.empty()));
+                    ? Condition.critical(
+                            Kind.NETWORKS, "no holder, because no node that is up is a candidate", moreCandidates(lost))
+                    : Condition.critical(
+                            Kind.NETWORKS,
+                            "no holder among " + names(living),
+                            "on these nodes, read the file addresses/%s/log in /run/panal"
+                                    .formatted(address.address()));
+            found.add(new Fault(
+                    none.withSubject("holder"),
+                    candidates,
+                    living.isEmpty() ? Duration.ZERO : GRACE,
+                    living.isEmpty() ? lost : Optional.empty()));
         }
         if (holders.size() > 1) {
             Condition several = Condition.critical(
@@ -119,12 +136,20 @@ final class AddressProblems {
                     "%d holders: %s".formatted(holders.size(), names(holders)),
                     "they do not hear each other, so let IP protocol 112 (VRRP) pass between them; `panal doctor --fix` opens a node's own firewall");
             // A holder that has lost its power counts as ready until its heartbeats are missed.
-            Duration heartbeat = cluster.spec().dispatcher().heartbeatPeriod().filter(Duration::isPositive).orElse(DEFAULT_HEARTBEAT);
+            Duration heartbeat = cluster.spec()
+                    .dispatcher()
+                    .heartbeatPeriod()
+                    .filter(Duration::isPositive)
+                    .orElse(DEFAULT_HEARTBEAT);
             found.add(new Fault(several.withSubject("holders"), holders, heartbeat.multipliedBy(4), Optional.empty()));
         }
-        living.stream().filter(node -> !state(node).error().isEmpty()).map(this::failure).forEach(found::add);
+        living.stream()
+                .filter(node -> !state(node).error().isEmpty())
+                .map(this::failure)
+                .forEach(found::add);
         if (living.size() == 1) {
-            Condition single = Condition.warning(Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), moreCandidates(lost));
+            Condition single = Condition.warning(
+                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), moreCandidates(lost));
             found.add(new Fault(single.withSubject("candidates"), group, Duration.ZERO, lost));
         }
         return found;
@@ -133,18 +158,22 @@ final class AddressProblems {
     private Fault failure(Node node) {
         String cause = "on %s, %s".formatted(node.hostname(), state(node).error());
         String cure = Cure.REMOVE_PROXY_CAUSE.text();
-        Condition what = holders.contains(node) ? Condition.critical(Kind.NETWORKS, cause, cure) : Condition.warning(Kind.NETWORKS, cause, cure);
+        Condition what = holders.contains(node)
+                ? Condition.critical(Kind.NETWORKS, cause, cure)
+                : Condition.warning(Kind.NETWORKS, cause, cure);
         return new Fault(what.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
     }
 
     private String moreCandidates(Optional<Node> lost) {
-        String constraints = address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
+        String constraints =
+                address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
         return lost.map(node -> "start node " + node.hostname())
                 .or(() -> group.stream()
                         .filter(node -> !candidates.contains(node))
                         .findFirst()
                         .map(node -> "run `docker node update --availability active %s`".formatted(node.id())))
-                .orElse("add a node in its subnet" + constraints + (address.hook().isEmpty() ? "" : ", with the labels that the hook names"));
+                .orElse("add a node in its subnet" + constraints
+                        + (address.hook().isEmpty() ? "" : ", with the labels that the hook names"));
     }
 
     private static String names(List<Node> nodes) {

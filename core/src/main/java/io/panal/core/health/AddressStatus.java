@@ -21,6 +21,8 @@ public record AddressStatus(
         boolean isSettled,
         String status) {
     public static List<AddressStatus> all(View view) {
-        return view.movingAddresses().stream().map(address -> new AddressProblems(address, view).status()).toList();
+        return view.movingAddresses().stream()
+                .map(address -> new AddressProblems(address, view).status())
+                .toList();
     }
 }

@@ -185,7 +185,8 @@ final class Changed {
         void compare(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node one && next instanceof Node other) {
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
-                        || !one.senderAddresses().equals(other.senderAddresses()) || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));
+                        || !one.senderAddresses().equals(other.senderAddresses())
+                        || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));
             }
         }
 

@@ -26,7 +26,7 @@ public record Cluster(
         Addressing addressing,
         Optional<String> unlockKey,
         SwarmBackupState backups,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MovingAddress> movingAddresses)
         implements Stored<Cluster> {
     /// Release 0.2.0 has labels in place of `backups`.
     public Cluster {

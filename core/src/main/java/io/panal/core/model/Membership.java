@@ -60,7 +60,8 @@ public record Membership(
             String managerAddress,
             String problem,
             List<Condition> conditions,
-            boolean pullsEarly, Optional<AddressReport> addresses) {
+            boolean pullsEarly,
+            Optional<AddressReport> addresses) {
 
         public Report(
                 String host,
@@ -86,7 +87,8 @@ public record Membership(
         }
 
         public Report withAddresses(AddressReport next) {
-            return new Report(host, certificateEnd, log, managerAddress, problem, conditions, pullsEarly, Optional.of(next));
+            return new Report(
+                    host, certificateEnd, log, managerAddress, problem, conditions, pullsEarly, Optional.of(next));
         }
 
         public Report {

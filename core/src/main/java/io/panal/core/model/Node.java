@@ -171,7 +171,9 @@ public record Node(
 
     /// Its last report, which may be old.
     public AddressReport addressReport() {
-        return observed.flatMap(Membership::report).flatMap(Membership.Report::addresses).orElse(AddressReport.NONE);
+        return observed.flatMap(Membership::report)
+                .flatMap(Membership.Report::addresses)
+                .orElse(AddressReport.NONE);
     }
 
     /// Whether it gets new tasks only if no other node accepts them.
@@ -224,7 +226,8 @@ public record Node(
                 .filter(address -> address.length() <= ADDRESS_CHARACTERS_MAX)
                 .limit(ADDRESSES_MAX);
         Stream<String> later = addressReport().hosts().filter(address -> !hasAddress(address));
-        return Stream.of(Stream.of(status.addr()), advertised, addresses, later).flatMap(some -> some)
+        return Stream.of(Stream.of(status.addr()), advertised, addresses, later)
+                .flatMap(some -> some)
                 .toList();
     }
 

@@ -39,8 +39,10 @@ class MovingAddressesTest {
     }
 
     private void report(int node, AddressReport.State... states) {
-        var interfaces = List.of("192.0.2.10%d/24".formatted(node), "2001:db8::10%d/64".formatted(node), "}\n/0", "::::/999");
-        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "").withAddresses(new AddressReport(interfaces, List.of(states))));
+        var interfaces =
+                List.of("192.0.2.10%d/24".formatted(node), "2001:db8::10%d/64".formatted(node), "}\n/0", "::::/999");
+        cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "")
+                .withAddresses(new AddressReport(interfaces, List.of(states))));
         cluster.reopen(cluster.nodes.get(new Id<Node>("node" + node)));
         cluster.settle();
     }
@@ -52,17 +54,27 @@ class MovingAddressesTest {
     private Response add(String address, String hook) {
         if (!hook.isEmpty()) {
             String data = Base64.getEncoder().encodeToString(hook.getBytes(StandardCharsets.UTF_8));
-            cluster.ask(new Command.CreateSecret(new Id<>("s"), new Secret.SecretSpec("hook", Map.of(), data, Optional.empty(), Optional.empty())));
+            cluster.ask(new Command.CreateSecret(
+                    new Id<>("s"), new Secret.SecretSpec("hook", Map.of(), data, Optional.empty(), Optional.empty())));
         }
-        return cluster.ask(new Command.AddAddress(new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0), List.of()));
+        return cluster.ask(new Command.AddAddress(
+                new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0), List.of()));
     }
 
     private List<AddressOrder> orders(int node) {
-        return cluster.settle().nodes.get(new Id<Node>("node" + node)).told.orElseThrow().network().addresses();
+        return cluster.settle()
+                .nodes
+                .get(new Id<Node>("node" + node))
+                .told
+                .orElseThrow()
+                .network()
+                .addresses();
     }
 
     private List<String> causesAfter(int seconds) {
-        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now.plusSeconds(seconds), Duration.ZERO)).stream()
+        return Problems.of(new Observation(
+                        cluster.view, FakeCluster.MANAGER, cluster.now.plusSeconds(seconds), Duration.ZERO))
+                .stream()
                 .filter(problem -> problem.object().type().equals("address"))
                 .map(Problem::cause)
                 .toList();

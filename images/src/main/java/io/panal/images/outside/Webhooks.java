@@ -26,7 +26,8 @@ public final class Webhooks {
     private Webhooks() {}
 
     /// @param body JSON; if it is empty, the request is a GET
-    /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than the
+    /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than
+    ///     the
     ///   host
     public static Optional<Failure> send(Receiver receiver, byte[] body) throws InterruptedException {
         HttpRequest request;

@@ -161,7 +161,9 @@ final class FirewallTable {
         }
         // With this node's address as its source, a container could make the holder give a moving address up.
         table.chain("vrrp");
-        desired.ofContainers().forEach(device -> table.rule("vrrp", all(incoming(true, device), one(Expression.goTo("tunnel_of_container")))));
+        desired.ofContainers()
+                .forEach(device ->
+                        table.rule("vrrp", all(incoming(true, device), one(Expression.goTo("tunnel_of_container")))));
         table.rule("forwarded_tunnels", all(isProtocol(VRRP), one(Expression.goTo("vrrp"))));
         // To any address, because a node may have some that it has not reported.
         table.rule("masqueraded_tunnel", Expression.drop());
@@ -244,7 +246,8 @@ final class FirewallTable {
     }
 
     private static Expression[] isProtocol(int number) {
-        return one(Expression.load(Expression.Meta.PROTOCOL, FIRST), Expression.equal(FIRST, new byte[] {(byte) number}));
+        return one(
+                Expression.load(Expression.Meta.PROTOCOL, FIRST), Expression.equal(FIRST, new byte[] {(byte) number}));
     }
 
     private static Expression[] toPort(Protocol protocol, int port) {

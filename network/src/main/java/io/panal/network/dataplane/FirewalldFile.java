@@ -81,9 +81,9 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
             desired.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
             if (desired.tunnels().isPresent()) {
-accept(items, family(version), List.of(source, "protocol value=\"50\""));
-accept(items, family(version), List.of(source, "protocol value=\"112\""));
-}
+                accept(items, family(version), List.of(source, "protocol value=\"50\""));
+                accept(items, family(version), List.of(source, "protocol value=\"112\""));
+            }
         }
         for (HostPortKey port : desired.forAll()) {
             if (port.hasAddress()) {

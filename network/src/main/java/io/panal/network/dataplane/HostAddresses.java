@@ -74,7 +74,9 @@ public final class HostAddresses {
                 .map(Links.Link::index)
                 .collect(Collectors.toSet());
         return all.stream()
-                .filter(held -> !held.address().isLinkLocalAddress() && outer.contains(held.link()) && isLasting(held.address()))
+                .filter(held -> !held.address().isLinkLocalAddress()
+                        && outer.contains(held.link())
+                        && isLasting(held.address()))
                 .toList();
     }
 

@@ -320,10 +320,15 @@ class FirewallsTest {
         fix();
         hosts.serve(Hosts.host(1), "daemon", 2378);
         first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
-        Hosts.in(1, "nft", "table inet seen { chain i { type filter hook input priority 2000; ip protocol 112 counter; }; }");
-        String send = "import socket; socket.socket(2, socket.SOCK_RAW, 112).sendto(b'x', ('%s', 0))".formatted(Hosts.address(1));
+        Hosts.in(
+                1,
+                "nft",
+                "table inet seen { chain i { type filter hook input priority 2000; ip protocol 112 counter; }; }");
+        String send = "import socket; socket.socket(2, socket.SOCK_RAW, 112).sendto(b'x', ('%s', 0))"
+                .formatted(Hosts.address(1));
 
-        for (NetworkNamespace from : List.of(Hosts.client(), new NetworkNamespace(second.namespace("box")), Hosts.host(2))) {
+        for (NetworkNamespace from :
+                List.of(Hosts.client(), new NetworkNamespace(second.namespace("box")), Hosts.host(2))) {
             assertThat(Hosts.in(1, "nft", "list table inet seen")).contains("packets 0 ");
             Hosts.in(2, "nsenter", "--net=" + from.path(), "python3", "-c", send);
             assertThat(hosts.fetch(from, Hosts.address(1), 2378)).startsWith("daemon");

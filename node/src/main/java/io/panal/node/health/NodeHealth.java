@@ -15,8 +15,8 @@ import io.panal.core.manager.control.Responses;
 import io.panal.core.member.Candidacy;
 import io.panal.core.member.NodeFacts;
 import io.panal.core.model.AddressReport;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Cure;
 import io.panal.core.model.Id;
 import io.panal.core.model.Problem;
@@ -74,7 +74,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
 
     /// @param broken ends the process
     public NodeHealth(MovingAddresses addresses, Consumer<String> broken) {
-this.addresses = addresses;
+        this.addresses = addresses;
         this.broken = broken;
     }
 

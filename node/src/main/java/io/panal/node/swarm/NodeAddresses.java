@@ -134,7 +134,8 @@ public final class NodeAddresses {
     }
 
     private static String firstOf(NetworkInterface device, String name, String what) throws HttpRefusal {
-        List<InetAddress> addresses = device.inetAddresses().filter(HostAddresses::isLasting).toList();
+        List<InetAddress> addresses =
+                device.inetAddresses().filter(HostAddresses::isLasting).toList();
         return addresses.stream()
                 .filter(Inet4Address.class::isInstance)
                 .findFirst()
@@ -150,7 +151,7 @@ public final class NodeAddresses {
                 .filter(device -> !OWN_DEVICES.matcher(device.getName()).matches())
                 .flatMap(device -> Collections.list(device.getInetAddresses()).stream())
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-.filter(HostAddresses::isLasting)
+                .filter(HostAddresses::isLasting)
                 .toList();
         boolean hasIpv4 = all.stream().anyMatch(Inet4Address.class::isInstance);
         List<String> usable = all.stream()

@@ -36,7 +36,8 @@ public record NodeStreams(
             }
             case SwarmUsages.KIND -> SwarmUsages.respond(usage, request, stream);
             case SwarmProxies.KIND -> SwarmProxies.respond(proxy, request, stream);
-case SwarmProxies.PROBE -> stream.send(Codec.BINARY.write(AddressProbe.of(Codec.BINARY.read(request, MovingAddress.class))));
+            case SwarmProxies.PROBE ->
+                stream.send(Codec.BINARY.write(AddressProbe.of(Codec.BINARY.read(request, MovingAddress.class))));
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

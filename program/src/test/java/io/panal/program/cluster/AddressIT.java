@@ -35,7 +35,10 @@ class AddressIT {
         swarm = ThreeManagers.make("nginx");
         place = swarm.place();
         address = place.network() + "10";
-        panal("service create -q --name web -p 8080:80 --constraint node.hostname==one --label io.panal.https=web.test:80 " + swarm.image()).must();
+        panal(
+                        "service create -q --name web -p 8080:80 --constraint node.hostname==one --label io.panal.https=web.test:80 "
+                                + swarm.image())
+                .must();
         panal("address add " + address + ON_EDGES).must();
     }
 
@@ -54,17 +57,22 @@ class AddressIT {
     }
 
     private String listed() {
-        return place.panal("one", "address", "ls", "--format", "{{.Address}} {{.Holder}} {{.Candidates}} {{.Status}}").said();
+        return place.panal("one", "address", "ls", "--format", "{{.Address}} {{.Holder}} {{.Candidates}} {{.Status}}")
+                .said();
     }
 
     private List<String> holders(String ip) {
         return EDGES.stream()
-                .filter(machine -> place.isRunning(machine) && !place.inside(machine, "ip -o address show to " + ip).out().isBlank())
+                .filter(machine -> place.isRunning(machine)
+                        && !place.inside(machine, "ip -o address show to " + ip)
+                                .out()
+                                .isBlank())
                 .toList();
     }
 
     private String holder() {
-        return Eventually.holds("one holder", () -> holders(address), all -> all.size() == 1).getFirst();
+        return Eventually.holds("one holder", () -> holders(address), all -> all.size() == 1)
+                .getFirst();
     }
 
     private static String other(String machine) {
@@ -73,15 +81,27 @@ class AddressIT {
 
     private void awaitServedBy(String machine) {
         Eventually.is("the holder", machine, this::holder);
-        Eventually.asserted(() -> Commands.run("curl", "-fskm2", "--resolve", "web.test:443:" + address, "--fail-early", "https://web.test", address + ":8080").must());
+        Eventually.asserted(() -> Commands.run(
+                        "curl",
+                        "-fskm2",
+                        "--resolve",
+                        "web.test:443:" + address,
+                        "--fail-early",
+                        "https://web.test",
+                        address + ":8080")
+                .must());
     }
 
     private void awaitProblem(String... parts) {
-        Eventually.asserted(() -> assertThat(panal("doctor").said().replaceAll("\\s+", " ")).contains(parts));
+        Eventually.asserted(
+                () -> assertThat(panal("doctor").said().replaceAll("\\s+", " ")).contains(parts));
     }
 
     private void awaitNothingLeft(String machine, String ip) {
-        Eventually.is("what is left", "", () -> place.inside(machine, """
+        Eventually.is(
+                "what is left",
+                "",
+                () -> place.inside(machine, """
                 ip -o address show to %1$s; pgrep -af '[a]ddresses/%1$s/'; ls /run/panal/addresses | grep -x %1$s
                 nft list tables | grep handover""".formatted(ip)).out().strip());
     }
@@ -157,12 +177,23 @@ class AddressIT {
     void aHolderThatWasCutOffDoesNotTakeTheAddressBack() {
         // With equal priorities the higher IP address would win, so each has its turn.
         for (String cut : List.of(holder(), other(holder()))) {
-            String link = Commands.run("sh", "-c", "ip -o link | grep ^$0:", place.inside(cut, "cat /sys/class/net/eth0/iflink").must()).must();
+            String link = Commands.run(
+                            "sh",
+                            "-c",
+                            "ip -o link | grep ^$0:",
+                            place.inside(cut, "cat /sys/class/net/eth0/iflink").must())
+                    .must();
             String port = link.split("[ @]", 3)[1];
             Commands.run("ip", "link", "set", port, "nomaster").must();
-            Eventually.asserted(() -> assertThat(listed()).contains("%s %2$s %2$s a single".formatted(address, other(cut))));
-            Eventually.is("the priority of a holder with company", "252", () -> place.inside(other(cut), "cat /run/panal/addresses/*/priority").must());
-            Commands.run("ip", "link", "set", port, "master", link.replaceFirst(".* master (\\S+) .*", "$1")).must();
+            Eventually.asserted(
+                    () -> assertThat(listed()).contains("%s %2$s %2$s a single".formatted(address, other(cut))));
+            Eventually.is(
+                    "the priority of a holder with company",
+                    "252",
+                    () -> place.inside(other(cut), "cat /run/panal/addresses/*/priority")
+                            .must());
+            Commands.run("ip", "link", "set", port, "master", link.replaceFirst(".* master (\\S+) .*", "$1"))
+                    .must();
             awaitTwoCandidates();
             assertThat(holder()).isEqualTo(other(cut));
         }
@@ -170,9 +201,13 @@ class AddressIT {
 
     @Test
     void twoHoldersAreAProblemUntilTheFirewallIsOpened() {
-        EDGES.forEach(machine -> place.inside(machine, "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'").must());
+        EDGES.forEach(machine -> place.inside(
+                        machine,
+                        "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'")
+                .must());
         awaitProblem("2 holders: three, two", "protocol 112");
-        EDGES.forEach(machine -> place.inside(machine, "nft delete table ip deaf").must());
+        EDGES.forEach(
+                machine -> place.inside(machine, "nft delete table ip deaf").must());
         awaitTwoCandidates();
     }
 
@@ -181,7 +216,11 @@ class AddressIT {
         String moving = "fd68::10";
         String foreign = place.network() + "12";
         for (String machine : ThreeManagers.MACHINES) {
-            place.inside(machine, "ip address add fd68::%d/64 dev eth0 nodad".formatted(1 + ThreeManagers.MACHINES.indexOf(machine))).must();
+            place.inside(
+                            machine,
+                            "ip address add fd68::%d/64 dev eth0 nodad"
+                                    .formatted(1 + ThreeManagers.MACHINES.indexOf(machine)))
+                    .must();
         }
         place.inside("two", """
                 printf '%%s\\n' 'vrrp_instance mine {' 'interface eth0' 'virtual_router_id 212' 'virtual_ipaddress {' %s } } \
@@ -189,12 +228,15 @@ class AddressIT {
         Eventually.asserted(() -> panal("address add FD68:0::10" + ON_EDGES).must());
         Eventually.asserted(() -> assertThat(listed()).containsPattern(moving + " \\w+ three,two ok"));
         String first = holders(moving).getFirst();
-        String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'".formatted(moving);
+        String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'"
+                .formatted(moving);
         place.inside("one", request).must();
         assertThat(place.inside(first, "ip route get fd68::11").must()).doesNotContain("src " + moving);
-        assertThat(place.inside(first, "cat /run/panal/addresses/fd*/vrrp.conf").must()).contains("router_id 213");
+        assertThat(place.inside(first, "cat /run/panal/addresses/fd*/vrrp.conf").must())
+                .contains("router_id 213");
 
-        place.inside(first, "pkill -KILL -f '[a]ddresses/%s/'".formatted(moving)).must();
+        place.inside(first, "pkill -KILL -f '[a]ddresses/%s/'".formatted(moving))
+                .must();
         Eventually.asserted(() -> assertThat(holders(moving)).containsExactly(other(first)));
         place.inside("one", request).must();
 
@@ -213,7 +255,12 @@ class AddressIT {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             int response = status.get();
             if (response == 201) {
-                accepted.add(String.join(" ", exchange.getRequestMethod(), exchange.getRequestURI().toString(), exchange.getRequestHeaders().getFirst("Authorization"), body));
+                accepted.add(String.join(
+                        " ",
+                        exchange.getRequestMethod(),
+                        exchange.getRequestURI().toString(),
+                        exchange.getRequestHeaders().getFirst("Authorization"),
+                        body));
             }
             exchange.sendResponseHeaders(response, -1);
         });
@@ -225,17 +272,21 @@ class AddressIT {
 
                     {"to":
                     "{{.Node.Hostname}}"}
-                    """.formatted(place.host(), provider.getAddress().getPort()));
+                    """.formatted(
+                            place.host(), provider.getAddress().getPort()));
             panal("secret create cloud " + file).must();
             panal("address add -d --hook cloud " + routed + ON_EDGES).must();
-            Eventually.asserted(() -> assertThat(listed()).contains("the hook is not accepted: its server answers with status 403"));
+            Eventually.asserted(() ->
+                    assertThat(listed()).contains("the hook is not accepted: its server answers with status 403"));
             status.set(201);
             Eventually.asserted(() -> assertThat(listed()).containsPattern(routed + " \\w+ three,two ok"));
             String first = holders(routed).getFirst();
-            place.inside(first, "kill -KILL $(cat /run/panal/addresses/%s/child.pid)".formatted(routed)).must();
+            place.inside(first, "kill -KILL $(cat /run/panal/addresses/%s/child.pid)".formatted(routed))
+                    .must();
 
             String request = "PUT /" + routed + " s3cret {\"to\":\n\"%s\"}";
-            Eventually.asserted(() -> assertThat(accepted).containsExactly(request.formatted(first), request.formatted(other(first))));
+            Eventually.asserted(() ->
+                    assertThat(accepted).containsExactly(request.formatted(first), request.formatted(other(first))));
             assertThat(panal("secret rm cloud").said()).contains("in use");
         } finally {
             panal("address rm " + routed).must();

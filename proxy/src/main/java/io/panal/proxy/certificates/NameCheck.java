@@ -73,7 +73,11 @@ record NameCheck(String host, View view) {
         return view.nodes().all().stream()
                 .filter(node -> node.senderAddresses().contains(Cidr.shown(address))
                         || node.senderAddresses().contains(address.getHostAddress())
-|| (!node.isDown() && node.addressReport().stateOf(Cidr.shown(address)).flatMap(AddressReport.State::heldSince).isPresent()))
+                        || (!node.isDown()
+                                && node.addressReport()
+                                        .stateOf(Cidr.shown(address))
+                                        .flatMap(AddressReport.State::heldSince)
+                                        .isPresent()))
                 .findFirst();
     }
 

@@ -72,7 +72,7 @@ public final class HttpsProxy implements AutoCloseable {
     /// @param run the daemon's exec-root
     /// @param data its data root, for the access log
     public HttpsProxy(Path run, Path data, Dataplane dataplane) throws IOException {
-this.addresses = new MovingAddresses(run);
+        this.addresses = new MovingAddresses(run);
         this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
@@ -97,7 +97,7 @@ this.addresses = new MovingAddresses(run);
         lock.lock();
         try {
             if (thread.isEmpty() && sites.routes().isEmpty()) {
-addresses.order(orders.addresses(), false);
+                addresses.order(orders.addresses(), false);
                 done.run();
             } else if (!isClosed) {
                 pending = Optional.of(new Order(sites, orders.addresses(), done));
@@ -119,8 +119,8 @@ addresses.order(orders.addresses(), false);
     public void clear() throws InterruptedIOException {
         var done = new CountDownLatch(1);
         try {
-addresses.clear();
-        order(NetworkOrders.NONE, done::countDown);
+            addresses.clear();
+            order(NetworkOrders.NONE, done::countDown);
             boolean _ = done.await(2 * DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -210,7 +210,7 @@ addresses.clear();
                 order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
                 Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
-order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
+                order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
                 order.ifPresent(current ->
                         drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
                 acknowledge();
@@ -300,7 +300,7 @@ order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
     /// HAProxy goes on.
     @Override
     public void close() {
-addresses.close();
+        addresses.close();
         lock.lock();
         try {
             isClosed = true;

@@ -47,7 +47,8 @@ public record AddressProbe(String user, List<Integer> routerIds) {
             return new AddressProbe("one of the nodes", List.of());
         }
         if (requested.hook().isEmpty()) {
-            return new AddressProbe(neighbour(address).map("the host with the MAC "::concat).orElse(""), foreignIds());
+            return new AddressProbe(
+                    neighbour(address).map("the host with the MAC "::concat).orElse(""), foreignIds());
         }
         // A cloud's network may answer ARP for every address.
         return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that answers there" : "", foreignIds());
@@ -60,19 +61,24 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                 .map(Future::resultNow)
                 .reduce((one, other) -> new AddressProbe(
                         one.user.isEmpty() ? other.user : one.user,
-                        Stream.concat(one.routerIds.stream(), other.routerIds.stream()).distinct().toList()));
+                        Stream.concat(one.routerIds.stream(), other.routerIds.stream())
+                                .distinct()
+                                .toList()));
     }
 
     public static Optional<Response> refusal(Optional<AddressProbe> found, MovingAddress requested) {
         if (found.isEmpty()) {
-            return Optional.of(new Response.Unavailable("no candidate could check whether the address is free: run `panal doctor`, and try again"));
+            return Optional.of(new Response.Unavailable(
+                    "no candidate could check whether the address is free: run `panal doctor`, and try again"));
         }
-        return found.filter(probe -> !probe.user.isEmpty()).map(probe -> AddressControl.inUse(requested.address(), probe.user));
+        return found.filter(probe -> !probe.user.isEmpty())
+                .map(probe -> AddressControl.inUse(requested.address(), probe.user));
     }
 
     /// Has the kernel ask by ARP or neighbour discovery, which a host answers also behind a firewall.
     private static Optional<String> neighbour(InetAddress address) throws IOException, InterruptedException {
-        try (Netlink route = Netlink.route(NetworkNamespace.ofProcess()); var socket = new DatagramSocket()) {
+        try (Netlink route = Netlink.route(NetworkNamespace.ofProcess());
+                var socket = new DatagramSocket()) {
             route.send(Routes.addresses(route).stream()
                     .filter(held -> new Cidr(held.address(), held.prefix()).contains(address))
                     .map(held -> Neighbours.removeNeighbour(held.link(), address))
@@ -87,7 +93,10 @@ public record AddressProbe(String user, List<Integer> routerIds) {
         List<Integer> found = new ArrayList<>();
         try (Stream<Path> files = Files.isDirectory(SETTINGS) ? Files.walk(SETTINGS) : Stream.empty()) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                ROUTER_ID.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results().forEach(match -> found.add(Integer.valueOf(match.group(1))));
+                ROUTER_ID
+                        .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .forEach(match -> found.add(Integer.valueOf(match.group(1))));
             }
         }
         return found;

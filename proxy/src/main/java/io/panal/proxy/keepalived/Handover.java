@@ -6,6 +6,7 @@ import io.panal.core.agent.AddressOrder;
 import io.panal.kernel.netfilter.Conntrack;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import io.panal.kernel.time.Deadline;
 
 /// Lets the requests at an address end before it moves, because the next holder would reset their connections.
 ///
@@ -65,7 +65,8 @@ final class Handover {
     }
 
     /// @return the clients that are still connected
-    private Set<InetSocketAddress> await(Netlink netfilter, Predicate<InetSocketAddress> isAwaited) throws IOException, InterruptedException {
+    private Set<InetSocketAddress> await(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
+            throws IOException, InterruptedException {
         Deadline end = Deadline.after(REQUEST_TIMEOUT);
         Set<InetSocketAddress> open = clients(netfilter, isAwaited);
         while (!open.isEmpty() && !end.isOver()) {
@@ -75,8 +76,12 @@ final class Handover {
         return open;
     }
 
-    private Set<InetSocketAddress> clients(Netlink netfilter, Predicate<InetSocketAddress> isAwaited) throws IOException {
-        return Conntrack.matching(netfilter, each -> each.isOpen() && each.destination().getAddress().equals(address)).stream()
+    private Set<InetSocketAddress> clients(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
+            throws IOException {
+        return Conntrack.matching(
+                        netfilter,
+                        each -> each.isOpen() && each.destination().getAddress().equals(address))
+                .stream()
                 .map(Conntrack.Connection::client)
                 .filter(isAwaited)
                 .collect(Collectors.toSet());

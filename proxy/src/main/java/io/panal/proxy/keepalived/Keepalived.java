@@ -11,6 +11,7 @@ import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.ProcessStatus;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.HostAddresses;
 import io.panal.proxy.keepalived.KeepalivedFiles.Stored;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.panal.kernel.time.Deadline;
 
 /// Makes the keepalived of one address match its order. Only one thread at a time may use it.
 ///
@@ -64,7 +64,9 @@ final class Keepalived {
     /// Whether the running process can take this order by a reload.
     boolean suits(AddressOrder order) {
         AddressOrder present = desired.order();
-        return order.address().equals(present.address()) && order.source().equals(present.source()) && order.routerId() == present.routerId();
+        return order.address().equals(present.address())
+                && order.source().equals(present.source())
+                && order.routerId() == present.routerId();
     }
 
     /// Former peers stay: one that has not heard of its removal would take the silence for the holder's death.
@@ -82,7 +84,8 @@ final class Keepalived {
     /// Starts what does not run, and renews the lease.
     ///
     /// @param witnesses other hosts whose answers show that this one is not cut off
-    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses) throws InterruptedException {
+    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses)
+            throws InterruptedException {
         String name = desired.order().address();
         try {
             follow(present.stream().anyMatch(held -> held.address().equals(address)));
@@ -93,7 +96,9 @@ final class Keepalived {
             return state();
         } catch (IOException failed) {
             if (!error.equals(failed.getMessage())) {
-                LOG.log(WARNING, () -> "cannot run keepalived address=%s reason=%s".formatted(name, failed.getMessage()));
+                LOG.log(
+                        WARNING,
+                        () -> "cannot run keepalived address=%s reason=%s".formatted(name, failed.getMessage()));
             }
             error = String.valueOf(failed.getMessage());
             retry = Deadline.after(RETRY_DELAY);
@@ -104,8 +109,15 @@ final class Keepalived {
 
     private void follow(boolean isHeld) throws IOException {
         if (isHeld != heldSince.isPresent()) {
-            LOG.log(INFO, () -> "address %s address=%s".formatted(isHeld ? "taken" : "given up", desired.order().address()));
-            Instant since = files.read("state").equals("MASTER") ? Files.getLastModifiedTime(files.path("state")).toInstant() : Instant.now();
+            LOG.log(
+                    INFO,
+                    () -> "address %s address=%s"
+                            .formatted(
+                                    isHeld ? "taken" : "given up",
+                                    desired.order().address()));
+            Instant since = files.read("state").equals("MASTER")
+                    ? Files.getLastModifiedTime(files.path("state")).toInstant()
+                    : Instant.now();
             heldSince = isHeld ? Optional.of(since.truncatedTo(ChronoUnit.MILLIS)) : Optional.empty();
         }
     }
@@ -129,8 +141,14 @@ final class Keepalived {
             kill();
             files.write("state", "");
             files.write("watch.sh", KeepalivedFiles.resource("watch.sh"));
-            watcher = Optional.of(Programs.builder(List.of("setsid", "bash", files.path("watch.sh").toString(), KeepalivedFiles.withPrefix(desired.order().address()), device()))
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(files.path("log").toFile()))
+            watcher = Optional.of(Programs.builder(List.of(
+                            "setsid",
+                            "bash",
+                            files.path("watch.sh").toString(),
+                            KeepalivedFiles.withPrefix(desired.order().address()),
+                            device()))
+                    .redirectOutput(
+                            ProcessBuilder.Redirect.appendTo(files.path("log").toFile()))
                     .start()
                     .toHandle());
             frozen = Deadline.after(FREEZE_TIMEOUT);
@@ -140,8 +158,12 @@ final class Keepalived {
 
     /// A node that is cut off takes the address too. When it returns, the holder that had company keeps it.
     private boolean hasContact(List<String> witnesses) {
-        List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream()).distinct().toList();
-        if (heldSince.isPresent() && !peers.isEmpty() && isAnswering(peers.get(Math.floorMod(lostPings, peers.size())))) {
+        List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream())
+                .distinct()
+                .toList();
+        if (heldSince.isPresent()
+                && !peers.isEmpty()
+                && isAnswering(peers.get(Math.floorMod(lostPings, peers.size())))) {
             answeredPings = Math.min(answeredPings + 1, PINGS_FOR_CONTACT);
         } else {
             answeredPings = 0;
@@ -177,25 +199,30 @@ final class Keepalived {
         if (hook.contains(" ")) {
             reason = hookError(hook.split(" ", 2));
         } else if (started.isOver()) {
-            reason = state.equals("FAULT") ? "its interface is down" : "keepalived does not work: see " + files.path("log");
+            reason = state.equals("FAULT")
+                    ? "its interface is down"
+                    : "keepalived does not work: see " + files.path("log");
         }
-        return new AddressReport.State(desired.order().address(), heldSince, isWorking && hook.isEmpty() && reason.isEmpty(), reason);
+        return new AddressReport.State(
+                desired.order().address(), heldSince, isWorking && hook.isEmpty() && reason.isEmpty(), reason);
     }
 
     /// @param result curl's exit status and the server's status. curl's own words would quote the secret
     private static String hookError(String[] result) {
-        return "the hook is not accepted: " + switch (result[0]) {
-            case "0" -> "its server answers with status " + result[1];
-            case "6" -> "its host name is unknown";
-            case "7" -> "its server takes no connection";
-            case "28" -> "its server does not answer within 10 s";
-            case "60" -> "its server's certificate is not trusted";
-            case String other -> "curl ends with status " + other;
-        };
+        return "the hook is not accepted: "
+                + switch (result[0]) {
+                    case "0" -> "its server answers with status " + result[1];
+                    case "6" -> "its host name is unknown";
+                    case "7" -> "its server takes no connection";
+                    case "28" -> "its server does not answer within 10 s";
+                    case "60" -> "its server's certificate is not trusted";
+                    case String other -> "curl ends with status " + other;
+                };
     }
 
     private boolean isRunning() {
-        Optional<ProcessStatus> status = watcher.filter(this::isWatcher).flatMap(process -> ProcessStatus.of((int) process.pid()));
+        Optional<ProcessStatus> status =
+                watcher.filter(this::isWatcher).flatMap(process -> ProcessStatus.of((int) process.pid()));
         if (status.filter(ProcessStatus::isHeld).isEmpty()) {
             frozen = Deadline.after(FREEZE_TIMEOUT);
         }

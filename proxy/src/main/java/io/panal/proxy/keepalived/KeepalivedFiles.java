@@ -45,7 +45,8 @@ record KeepalivedFiles(Path directory) {
 
     /// keepalived gets only a configuration that it has checked.
     void store(Stored stored, String device) throws IOException, InterruptedException {
-        Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         write("order", Codec.BINARY.write(stored));
         write("hook", stored.order().hook().map(KeepalivedFiles::curlOptions).orElse(""));
         if (stored.hasRoutes()) {
@@ -56,7 +57,11 @@ record KeepalivedFiles(Path directory) {
         String configuration = configuration(stored, device);
         if (!configuration.strip().equals(read("vrrp.conf"))) {
             write("next.conf", configuration);
-            Programs.run("keepalived", "--config-test", "--use-file", path("next.conf").toString());
+            Programs.run(
+                    "keepalived",
+                    "--config-test",
+                    "--use-file",
+                    path("next.conf").toString());
             Files.move(path("next.conf"), path("vrrp.conf"), StandardCopyOption.ATOMIC_MOVE);
             write("reload", "");
         }
@@ -70,7 +75,11 @@ record KeepalivedFiles(Path directory) {
                 .replace("@DEVICE@", device)
                 .replace("@ROUTER_ID@", Integer.toString(order.routerId()))
                 .replace("@SOURCE@", order.source())
-                .replace("@PEERS@", stored.peers().isEmpty() ? order.address() : stored.peers().stream().sorted().collect(Collectors.joining("\n        ")))
+                .replace(
+                        "@PEERS@",
+                        stored.peers().isEmpty()
+                                ? order.address()
+                                : stored.peers().stream().sorted().collect(Collectors.joining("\n        ")))
                 .replace("@ADDRESS@", withPrefix(order.address()));
     }
 
@@ -83,12 +92,18 @@ record KeepalivedFiles(Path directory) {
         boolean hasBody = !hook.body().isEmpty() || !hook.method().equals("GET");
         return option("request", hook.method())
                 + option("url", hook.url())
-                + hook.headers().stream().map(header -> option("header", header)).collect(Collectors.joining())
+                + hook.headers().stream()
+                        .map(header -> option("header", header))
+                        .collect(Collectors.joining())
                 + (hasBody ? option("data-raw", hook.body()) : "");
     }
 
     private static String option(String name, String text) {
-        return name + " = \"" + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + "\"\n";
+        return name + " = \""
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r") + "\"\n";
     }
 
     static String resource(String name) throws IOException {

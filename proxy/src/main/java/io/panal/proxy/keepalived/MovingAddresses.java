@@ -81,7 +81,7 @@ public final class MovingAddresses implements AutoCloseable {
 
     /// @param reportChanged called when [#report] has changed
     public void start(BooleanSupplier withLeader, Supplier<Surroundings> surroundings, Runnable reportChanged) {
-around = surroundings;
+        around = surroundings;
         hasLeader = withLeader;
         changed = reportChanged;
         thread.start();
@@ -124,7 +124,8 @@ around = surroundings;
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after the moving addresses reason=" + failed.getMessage());
                 }
-                boolean _ = asked.tryAcquire((running.isEmpty() ? IDLE_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = asked.tryAcquire(
+                        (running.isEmpty() ? IDLE_INTERVAL : POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -149,7 +150,9 @@ around = surroundings;
         }
         for (AddressOrder order : desired) {
             var first = new KeepalivedFiles.Stored(KeepalivedFiles.boot(), order, List.of(), false);
-            running.computeIfAbsent(order.address(), name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), first))
+            running.computeIfAbsent(
+                            order.address(),
+                            name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), first))
                     .order(order, given.get().hasRoutes());
         }
     }
@@ -160,7 +163,12 @@ around = surroundings;
                 .toList();
         List<AddressReport.State> states = new ArrayList<>();
         for (Keepalived keepalived : running.values()) {
-            states.add(keepalived.match(present, hasLeader.getAsBoolean(), around.get().peers().stream().map(Surroundings.Peer::address).toList()));
+            states.add(keepalived.match(
+                    present,
+                    hasLeader.getAsBoolean(),
+                    around.get().peers().stream()
+                            .map(Surroundings.Peer::address)
+                            .toList()));
         }
         var next = new AddressReport(present.equals(seen) ? report.interfaces() : interfaces(route), states);
         seen = present;
@@ -177,7 +185,9 @@ around = surroundings;
                 .filter(held -> !held.address().isLoopbackAddress())
                 .map(held -> new Cidr(held.address(), held.prefix()))
                 .toList();
-        return Stream.concat(all.stream().filter(cidr -> !cidr.isIpv6()), all.reversed().stream().filter(Cidr::isIpv6))
+        return Stream.concat(
+                        all.stream().filter(cidr -> !cidr.isIpv6()),
+                        all.reversed().stream().filter(Cidr::isIpv6))
                 .map(Cidr::toString)
                 .toList();
     }

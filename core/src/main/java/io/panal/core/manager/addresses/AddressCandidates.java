@@ -35,8 +35,10 @@ public final class AddressCandidates {
                 .filter(node -> !node.status().is(Node.Reason.LEFT)
                         && source(address, node).isPresent()
                         && Constraint.allMatch(constraints, node)
-                        && hook.map(template -> template.suits(node, address.address())).orElse(true))
-                .sorted(Comparator.comparing(AddressCandidates::isDrained).thenComparing(node -> node.meta().createdAt()))
+                        && hook.map(template -> template.suits(node, address.address()))
+                                .orElse(true))
+                .sorted(Comparator.comparing(AddressCandidates::isDrained)
+                        .thenComparing(node -> node.meta().createdAt()))
                 .limit(GROUP_MAX)
                 .toList();
     }
@@ -45,14 +47,16 @@ public final class AddressCandidates {
     /// hook any address of the same family will do.
     public static Optional<String> source(MovingAddress address, Node node) {
         List<String> interfaces = node.addressReport().interfaces();
-        Optional<String> near = best(interfaces.stream().filter(cidr -> IpAddresses.isNeighbour(cidr, address.address())), address, node);
+        Optional<String> near = best(
+                interfaces.stream().filter(cidr -> IpAddresses.isNeighbour(cidr, address.address())), address, node);
         return near.isPresent() || address.hook().isEmpty() ? near : best(interfaces.stream(), address, node);
     }
 
     private static Optional<String> best(Stream<String> interfaces, MovingAddress address, Node node) {
         return interfaces
                 .flatMap(cidr -> IpAddresses.unicast(cidr.substring(0, cidr.indexOf('/'))).stream())
-                .filter(host -> host.contains(":") == address.address().contains(":") && !host.equals(address.address()))
+                .filter(host ->
+                        host.contains(":") == address.address().contains(":") && !host.equals(address.address()))
                 .min(Comparator.comparing(host -> !host.equals(node.status().addr())));
     }
 
@@ -61,12 +65,16 @@ public final class AddressCandidates {
         return !previous.spec().equals(next.spec())
                 || !previous.description().equals(next.description())
                 || previous.status().is(Node.Reason.LEFT) != next.status().is(Node.Reason.LEFT)
-                || !previous.addressReport().interfaces().equals(next.addressReport().interfaces());
+                || !previous.addressReport()
+                        .interfaces()
+                        .equals(next.addressReport().interfaces());
     }
 
     /// Whether a node that is up still runs keepalived for an address.
     public static boolean isReported(String address, View view) {
-        return view.nodes().all().stream().anyMatch(node -> !node.isDown() && node.addressReport().stateOf(address).isPresent());
+        return view.nodes().all().stream()
+                .anyMatch(node ->
+                        !node.isDown() && node.addressReport().stateOf(address).isPresent());
     }
 
     /// The orders of all candidates of all addresses.
@@ -91,7 +99,9 @@ public final class AddressCandidates {
     }
 
     private static Optional<HookTemplate> hook(MovingAddress address, View view) {
-        return address.hook().isEmpty() ? Optional.empty() : view.secretNamed(address.hook()).map(HookTemplate::of);
+        return address.hook().isEmpty()
+                ? Optional.empty()
+                : view.secretNamed(address.hook()).map(HookTemplate::of);
     }
 
     private static boolean isDrained(Node node) {

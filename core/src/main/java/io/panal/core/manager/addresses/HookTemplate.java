@@ -23,7 +23,9 @@ public record HookTemplate(String text) {
 
     public static HookTemplate of(Secret secret) {
         byte[] content = Base64.getMimeDecoder().decode(secret.spec().data());
-        return new HookTemplate(new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").strip());
+        return new HookTemplate(new String(content, StandardCharsets.UTF_8)
+                .replace("\r\n", "\n")
+                .strip());
     }
 
     /// Why it describes no request. The sentence quotes nothing of the secret.
@@ -32,20 +34,25 @@ public record HookTemplate(String text) {
             return Optional.of("it has more than %d characters".formatted(CHARACTERS_MAX));
         }
         if (!names().allMatch(name -> name.matches("\\.Address|\\.Node\\.(ID|Hostname|Labels\\..+)"))) {
-            return Optional.of("its placeholders must be {{.Address}}, {{.Node.ID}}, {{.Node.Hostname}} or {{.Node.Labels.NAME}}");
+            return Optional.of(
+                    "its placeholders must be {{.Address}}, {{.Node.ID}}, {{.Node.Hostname}} or {{.Node.Labels.NAME}}");
         }
         return parse(PLACEHOLDER.matcher(text).replaceAll("x")).isPresent()
                 ? Optional.empty()
-                : Optional.of("write a line such as POST https://example.com/path, then any headers, an empty line, and the body");
+                : Optional.of(
+                        "write a line such as POST https://example.com/path, then any headers, an empty line, and the body");
     }
 
     /// Whether the node has one word for each placeholder.
     boolean suits(Node node, String address) {
-        return names().allMatch(name -> WORD.matcher(valueOf(name, node, address)).matches());
+        return names().allMatch(
+                        name -> WORD.matcher(valueOf(name, node, address)).matches());
     }
 
     Optional<AddressOrder.Hook> filled(Node node, String address) {
-        return parse(PLACEHOLDER.matcher(text).replaceAll(found -> Matcher.quoteReplacement(valueOf(found.group(1), node, address))));
+        return parse(PLACEHOLDER
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(valueOf(found.group(1), node, address))));
     }
 
     private Stream<String> names() {

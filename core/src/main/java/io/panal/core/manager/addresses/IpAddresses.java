@@ -28,8 +28,9 @@ public final class IpAddresses {
 
     /// The sentence for a text that [#unicast] does not take.
     public static String refusal(String address) {
-return "\"%s\" is no address for a host: write one such as 192.0.2.10 or 2001:db8::10, without a prefix length".formatted(Printable.line(address, 64));
-}
+        return "\"%s\" is no address for a host: write one such as 192.0.2.10 or 2001:db8::10, without a prefix length"
+                .formatted(Printable.line(address, 64));
+    }
 
     /// Whether a host of an interface's subnet may have the address.
     ///
@@ -41,6 +42,8 @@ return "\"%s\" is no address for a host: write one such as 192.0.2.10 or 2001:db
                     .flatMap(subnet -> Ipv6Subnet.parse(address).filter(subnet::contains))
                     .isPresent();
         }
-        return Subnet.parse(cidr).flatMap(subnet -> Subnet.address(address).filter(subnet::isHost)).isPresent();
+        return Subnet.parse(cidr)
+                .flatMap(subnet -> Subnet.address(address).filter(subnet::isHost))
+                .isPresent();
     }
 }

@@ -38,10 +38,12 @@ public final class AddressControl {
             return Optional.of(new Response.Refused(IpAddresses.refusal(address)));
         }
         if (view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))) {
-            return Optional.of(new Response.Conflict("address %1$s exists already: to change it, run `panal address rm %1$s` first".formatted(address)));
+            return Optional.of(new Response.Conflict(
+                    "address %1$s exists already: to change it, run `panal address rm %1$s` first".formatted(address)));
         }
         return view.nodes().all().stream()
-                .filter(node -> node.status().addr().equals(address) || node.addressReport().hosts().anyMatch(address::equals))
+                .filter(node -> node.status().addr().equals(address)
+                        || node.addressReport().hosts().anyMatch(address::equals))
                 .findFirst()
                 .map(node -> inUse(address, "node " + node.hostname()))
                 .or(() -> oldManager(view)
@@ -52,14 +54,20 @@ public final class AddressControl {
     }
 
     public static Response inUse(String address, String user) {
-        return new Response.Conflict("address %s is in use by %s: choose one that no host has, and that no DHCP server gives away".formatted(address, user));
+        return new Response.Conflict(
+                "address %s is in use by %s: choose one that no host has, and that no DHCP server gives away"
+                        .formatted(address, user));
     }
 
     private static Optional<String> oldManager(View view) {
         return view.managers().stream()
-                .filter(node -> node.membership().report().flatMap(Membership.Report::addresses).isEmpty())
+                .filter(node -> node.membership()
+                        .report()
+                        .flatMap(Membership.Report::addresses)
+                        .isEmpty())
                 .findFirst()
-                .map(node -> "manager %s has not reported that it knows moving addresses: upgrade all managers first".formatted(node.hostname()));
+                .map(node -> "manager %s has not reported that it knows moving addresses: upgrade all managers first"
+                        .formatted(node.hostname()));
     }
 
     private static Optional<String> wrongSettings(MovingAddress requested, View view) {
@@ -85,25 +93,37 @@ public final class AddressControl {
         }
         Optional<Secret> secret = view.secretNamed(name);
         if (secret.isEmpty()) {
-            return Optional.of("the hook's secret does not exist: create it with `docker secret create NAME FILE`, and give its name");
+            return Optional.of(
+                    "the hook's secret does not exist: create it with `docker secret create NAME FILE`, and give its name");
         }
         return secret.get().isOfDeployer()
                 ? Optional.of("secret %s is a deployer's: create the hook's secret yourself".formatted(name))
-                : HookTemplate.of(secret.get()).refusal().map(reason -> "secret %s describes no request: %s".formatted(name, reason));
+                : HookTemplate.of(secret.get())
+                        .refusal()
+                        .map(reason -> "secret %s describes no request: %s".formatted(name, reason));
     }
 
     private static Optional<String> lackOfCandidates(MovingAddress requested, View view) {
-        if (view.nodes().all().stream().allMatch(node -> AddressCandidates.source(requested, node).isEmpty())) {
+        if (view.nodes().all().stream()
+                .allMatch(node -> AddressCandidates.source(requested, node).isEmpty())) {
             String known = view.nodes().all().stream()
                     .flatMap(node -> node.addressReport().interfaces().stream())
-                    .flatMap(cidr -> Subnet.parse(cidr).map(Subnet::toString).or(() -> Ipv6Subnet.parse(cidr).map(Ipv6Subnet::toString)).stream())
+                    .flatMap(cidr -> Subnet.parse(cidr)
+                            .map(Subnet::toString)
+                            .or(() -> Ipv6Subnet.parse(cidr).map(Ipv6Subnet::toString))
+                            .stream())
                     .distinct()
                     .limit(8)
                     .collect(Collectors.joining(", "));
-            return Optional.of("address %s is outside the nodes' subnets (%s), or no address for a host there: choose a free one inside, or give --hook if a provider routes it".formatted(requested.address(), known));
+            return Optional.of(
+                    "address %s is outside the nodes' subnets (%s), or no address for a host there: choose a free one inside, or give --hook if a provider routes it"
+                            .formatted(requested.address(), known));
         }
         return AddressCandidates.of(requested, view).stream().allMatch(Node::isDown)
-                ? Optional.of("no node can hold %s: each one in its subnet is down, is drained, or fails a constraint%s".formatted(requested.address(), requested.hook().isEmpty() ? "" : ", or lacks a label that the hook names"))
+                ? Optional.of("no node can hold %s: each one in its subnet is down, is drained, or fails a constraint%s"
+                        .formatted(
+                                requested.address(),
+                                requested.hook().isEmpty() ? "" : ", or lacks a label that the hook names"))
                 : Optional.empty();
     }
 
@@ -127,7 +147,8 @@ public final class AddressControl {
     public static Optional<Response> absence(String address, View view) {
         return view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))
                 ? Optional.empty()
-                : Optional.of(new Response.Missing("there is no moving address %s: see `panal address ls`".formatted(Printable.line(address, 64))));
+                : Optional.of(new Response.Missing("there is no moving address %s: see `panal address ls`"
+                        .formatted(Printable.line(address, 64))));
     }
 
     static Response remove(Command.RemoveAddress command, Turn turn) {

@@ -63,8 +63,8 @@ public final class Control {
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() ->
                                 UserControl.signed(asked, checked(asked.command(), turn, members, unclaimed), turn));
-case Command.AddAddress add -> AddressControl.add(add, turn);
-case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
+            case Command.AddAddress add -> AddressControl.add(add, turn);
+            case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
             case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);

@@ -124,7 +124,9 @@ final class FileControl {
         if (kind.equals("secret") && turn.view().httpsSettings().secrets().contains(name.get())) {
             return Responses.invalid("secret '%s' is in use by `panal route settings`".formatted(name.get()));
         }
-        if (kind.equals("secret") && turn.view().movingAddresses().stream().anyMatch(address -> address.hook().equals(name.get()))) {
+        if (kind.equals("secret")
+                && turn.view().movingAddresses().stream()
+                        .anyMatch(address -> address.hook().equals(name.get()))) {
             return Responses.invalid("secret '%s' is in use as the hook of a moving address".formatted(name.get()));
         }
         turn.delete(table, id);

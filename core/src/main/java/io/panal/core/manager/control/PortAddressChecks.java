@@ -46,7 +46,8 @@ final class PortAddressChecks {
                 .filter(address -> !address.isEmpty())
                 .distinct()
                 .filter(address -> view.nodes().all().stream().noneMatch(node -> node.hasAddress(address)))
-.filter(address -> view.movingAddresses().stream().noneMatch(moving -> moving.address().equals(address)))
+                .filter(address -> view.movingAddresses().stream()
+                        .noneMatch(moving -> moving.address().equals(address)))
                 .map("no node has reported the address %s: ports on it work only on a node that has it"::formatted)
                 .toList();
     }

@@ -1,8 +1,8 @@
 package io.panal.core.manager.endpoints;
 
 import io.panal.core.agent.AddressOrder;
-import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.turn.Quarantine;
 import io.panal.core.model.Certificate;
@@ -70,7 +70,7 @@ public final class Endpoints {
     public void forgetShared() {
         https = Optional.empty();
         senders = Optional.empty();
-addresses = Optional.empty();
+        addresses = Optional.empty();
     }
 
     private List<String> senders(View view) {
@@ -136,7 +136,15 @@ addresses = Optional.empty();
         if (addresses.isEmpty()) {
             addresses = Optional.of(AddressCandidates.orders(view));
         }
-        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view), https(view), addresses.get().getOrDefault(node.id(), List.of()));
+        return new NetworkOrders(
+                node.status().addr(),
+                port,
+                overlays,
+                guests,
+                known,
+                senders(view),
+                https(view),
+                addresses.get().getOrDefault(node.id(), List.of()));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.

@@ -12,6 +12,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.Router;
 import io.panal.kernel.system.Questions;
+import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import io.panal.kernel.time.Deadline;
 
 /// Adds and removes moving addresses. Docker has no such requests.
 public record AddressCalls(Swarm swarm, NodeProxies proxies) {
@@ -39,9 +39,11 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
         View view = swarm.view();
         Optional<Response> refusal = AddressControl.refusal(requested, view);
         List<Node> asked = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);
-        var found = AddressProbe.joined(Questions.askAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
+        var found = AddressProbe.joined(
+                Questions.askAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
         refusal = refusal.or(() -> AddressProbe.refusal(found, requested));
-        var command = new Command.AddAddress(requested, found.map(AddressProbe::routerIds).orElse(List.of()));
+        var command = new Command.AddAddress(
+                requested, found.map(AddressProbe::routerIds).orElse(List.of()));
         respond(call, command, refusal.isPresent() ? refusal.get() : swarm.submit(command));
     }
 
