@@ -273,6 +273,8 @@ public record Node(
     public enum Reason {
         LEFT,
         CERTIFICATE_EXPIRED,
+        /// Its host has just begun to shut down, and its tasks may still be stopping.
+        SHUTTING_DOWN,
         OTHER;
 
         /// Release 0.2.0 stores only the sentence.

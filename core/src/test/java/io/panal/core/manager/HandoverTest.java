@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -158,5 +159,22 @@ class HandoverTest {
 
         cluster.advance(Duration.ofSeconds(20));
         assertThat(endpointsAt(silent)).as("its own alone").hasSize(1);
+    }
+
+    @Test
+    void tasksOfAHostThatShutsDownKeepTheirConnectionsWhileTheyStop() {
+        cluster.settle();
+        List<String> before = endpointsAt(silent);
+        silent.isUp = false;
+
+        cluster.ask(new Command.PartNode(silent.id));
+        cluster.advance(Duration.ofSeconds(14));
+
+        assertThat(endpointsAt(silent)).isEqualTo(before);
+        assertThat(node("node2").told.orElseThrow().network().overlays().getFirst().services().getFirst().backends())
+                .hasSize(4)
+                .noneMatch(task -> before.contains(task.ip()));
+        cluster.advance(Duration.ofSeconds(2));
+        assertThat(endpointsAt(silent)).hasSizeLessThan(before.size());
     }
 }

@@ -47,6 +47,8 @@ import java.util.function.Supplier;
 public final class SwarmNode implements Swarm, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmNode.class.getName());
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+    /// For the other nodes to stop sending new connections to this one's tasks.
+    private static final Duration WITHDRAWAL_DELAY = Duration.ofSeconds(1);
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
@@ -287,6 +289,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                             WARNING,
                             "could not notify the swarm of shutdown; this node will be marked down by timeout");
                 }
+                Thread.sleep(WITHDRAWAL_DELAY);
                 now.manager().ifPresent(ManagerRole::transferLeadership);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

@@ -66,7 +66,7 @@ final class NodeControl {
             return Responses.missing("node", command.id());
         }
         GuestControl.leave(command.id(), turn);
-        turn.put(node.get().heard(Node.State.DOWN, "the node's host was shut down"));
+        turn.put(node.get().heard(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down"));
         return Responses.done(command.id());
     }
 

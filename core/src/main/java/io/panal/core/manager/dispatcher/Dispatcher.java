@@ -264,7 +264,11 @@ public final class Dispatcher {
             if (turn.draft().size() >= most) {
                 return false;
             }
-            if (node.isDown()) {
+            if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
+                if (!shutDownAt(node, grace).isAfter(turn.now())) {
+                    turn.put(node.heard(Node.State.DOWN, node.status().message()));
+                }
+            } else if (node.isDown()) {
                 orphan(node, turn, most);
                 noteExpiry(node, turn);
             } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
@@ -332,6 +336,11 @@ public final class Dispatcher {
         return one.isAfter(other) ? one : other;
     }
 
+    /// The tasks of a host that shuts down keep their connections as long as those of a silent daemon.
+    private Instant shutDownAt(Node node, Duration grace) {
+        return jumps.dated(node.meta().updatedAt()).plus(grace);
+    }
+
     private Instant orphanedAt(Node node) {
         return jumps.dated(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
@@ -365,7 +374,9 @@ public final class Dispatcher {
             boolean isEmpty = isDown
                     && view.guestsOn(node.id()).isEmpty()
                     && view.tasksOn(node.id()).stream().noneMatch(task -> task.isAssigned() && !task.isEnded());
-            if (!isEmpty) {
+            if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
+                first = earlier(first, shutDownAt(node, grace));
+            } else if (!isEmpty) {
                 Instant at = isDown ? orphanedAt(node) : deadline(node, grace, view);
                 first = at.isBefore(first) ? at : first;
             }

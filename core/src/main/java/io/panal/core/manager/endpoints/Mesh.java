@@ -322,7 +322,8 @@ final class Mesh {
     /// task, because a client that only reads would wait forever. If the task has not been replaced, the node may
     /// only be silent, and the task may still answer.
     private static boolean isGivenUp(Task task, Node node) {
-        return node.isDown() && !task.isDesired();
+        // On a host that shuts down, tasks finish their requests and take leave of other members.
+        return node.isDown() && !task.isDesired() && !node.status().is(Node.Reason.SHUTTING_DOWN);
     }
 
     /// A service in this network; empty if it has no address, task or route here.
