@@ -351,7 +351,7 @@ public final class Dataplane implements Closeable {
     }
 
     /// The hosts of other nodes that have stopped responding to this node.
-    Set<InetAddress> unresponsiveHosts() {
+    public Set<InetAddress> unresponsiveHosts() {
         return peers.unresponsive();
     }
 

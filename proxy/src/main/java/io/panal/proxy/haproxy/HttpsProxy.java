@@ -13,6 +13,7 @@ import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class HttpsProxy implements AutoCloseable {
     private final AccessLog log;
     private final NodeListeners listeners;
     private final TaskPorts ports;
+    private final Supplier<Set<InetAddress>> unresponsive;
     private final RequestCounter counter;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -73,6 +75,7 @@ public final class HttpsProxy implements AutoCloseable {
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
         this.listeners = dataplane.listeners();
         this.ports = new TaskPorts(dataplane);
+        this.unresponsive = dataplane::unresponsiveHosts;
         this.counter = new RequestCounter(files);
         if (Files.exists(files.directory())) {
             thread = Optional.of(start());
@@ -186,6 +189,7 @@ public final class HttpsProxy implements AutoCloseable {
         private final ContactWatch contact = new ContactWatch(files);
         private final Deque<Drain> drains = new ArrayDeque<>();
         private Optional<Sites> desired = Optional.empty();
+        private Set<InetAddress> avoided = Set.of();
         private Optional<Deadline> retry = Optional.empty();
         private Deadline tidying = Deadline.after(RETRY_DELAY);
         private boolean isOpen;
@@ -195,6 +199,10 @@ public final class HttpsProxy implements AutoCloseable {
                 openFirewall();
                 Optional<Order> order = take(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
+                // The leader may have died with the host, so its orders come seconds later.
+                Set<InetAddress> silent = unresponsive.get();
+                isNew |= !silent.equals(avoided);
+                avoided = silent;
                 desired = order.map(Order::sites).or(() -> desired);
                 order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
@@ -215,7 +223,7 @@ public final class HttpsProxy implements AutoCloseable {
             Set<Layout.Server> gone = Set.of();
             try {
                 if (desired.isPresent()) {
-                    gone = haproxy.match(desired.get());
+                    gone = haproxy.match(desired.get().avoiding(avoided, ordered));
                 } else {
                     haproxy.revive();
                 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What the orders want of the proxy. A *target* is a service and a port of its tasks.
@@ -176,6 +177,25 @@ record Sites(
 
     static String service(String target) {
         return target.split(":", -1)[0];
+    }
+
+    /// Without the tasks on some hosts. A target keeps them if it has no others, as a virtual address does.
+    Sites avoiding(Set<InetAddress> hosts, NetworkOrders orders) {
+        if (hosts.isEmpty()) {
+            return this;
+        }
+        Set<String> avoided = orders.overlays().stream()
+                .filter(NetworkOrders.Overlay::ingress)
+                .flatMap(overlay -> overlay.peers().stream())
+                .filter(peer -> hosts.contains(InetAddress.ofLiteral(peer.host())))
+                .map(NetworkOrders.Peer::ip)
+                .collect(Collectors.toSet());
+        Map<String, List<String>> rest = new TreeMap<>(servers);
+        rest.replaceAll((_, all) -> {
+            List<String> others = all.stream().filter(server -> !avoided.contains(server.split(":", -1)[0])).toList();
+            return others.isEmpty() ? all : others;
+        });
+        return new Sites(routes, rest, awaited, certificates, challenges, passwords, nodes, settings);
     }
 
     Sites withoutCertificates(Set<String> hosts) {
