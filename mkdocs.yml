@@ -44,6 +44,8 @@ nav:
           - guides/database.md
           - guides/move-a-volume.md
           - guides/back-up-a-volume.md
+          - guides/patroni.md
+          - guides/shop.md
       - Servers:
           - guides/add-a-server.md
           - guides/maintenance.md

@@ -25,7 +25,7 @@ services:
       interval: 10s
       retries: 12
       start_period: 1h
-      start_interval: 1s
+      start_interval: 2s
     networks: [members]
     volumes: ["etcd:/data"]
     deploy:
@@ -61,7 +61,7 @@ services:
       retries: 30
       # A new member first gets a copy of all data.
       start_period: 1h
-      start_interval: 1s
+      start_interval: 2s
     networks: [members]
     volumes: ["data:/var/lib/postgresql"]
     stop_grace_period: 1m
@@ -86,7 +86,7 @@ services:
       interval: 10s
       retries: 30
       start_period: 1h
-      start_interval: 1s
+      start_interval: 2s
     networks: [default, members]
     # Lets open connections finish.
     stop_signal: SIGUSR1

@@ -1,0 +1,129 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// `examples/apps/shop` with `examples/apps/patroni`, while a client outside places orders at the swarm's address.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ShopIT {
+    private ApplicationSwarm swarm;
+    private CountingClient client;
+    private String address;
+
+    @BeforeAll
+    void deploy() throws IOException {
+        swarm = ApplicationSwarm.make("library/etcd", "library/patroni");
+        address = swarm.place().host().replaceFirst("\\d+$", "10");
+        swarm.secret("postgres_admin", "secret");
+        swarm.secret("postgres_shop", "another");
+        swarm.deploy("patroni", "postgres", Map.of());
+        swarm.deploy("shop", "shop", Map.of());
+        swarm.panal("address add " + address);
+        client = new CountingClient(
+                row -> curl("-m 10 -X POST", "orders/" + row),
+                () -> curl("-m 10", "orders").out().lines().toList());
+        awaitMembers();
+    }
+
+    private Ran curl(String options, String path) {
+        return Commands.run("sh", "-c",
+                "curl -sSk --fail-with-body --connect-to ::%s: %s https://shop.test/%s".formatted(address, options, path));
+    }
+
+    private Ran inMember(String node, String command) {
+        return swarm.place().inside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
+    }
+
+    /// @param role as in the paths of Patroni's health checks
+    private List<String> nodesWith(String role) {
+        return ApplicationSwarm.MACHINES.stream()
+                .filter(node -> inMember(node, "curl -f 127.0.0.1:8008/" + role).isWell())
+                .toList();
+    }
+
+    private void awaitMembers() {
+        Eventually.asserted(() -> {
+            assertThat(swarm.nodesOf("postgres_etcd")).hasSize(3);
+            assertThat(swarm.nodesOf("postgres_db")).hasSize(3);
+            assertThat(swarm.nodesOf("shop_web")).hasSize(2).doesNotHaveDuplicates();
+            assertThat(nodesWith("sync")).hasSize(1);
+        });
+    }
+
+    @AfterAll
+    void clear() throws InterruptedException {
+        try (var _ = swarm;
+                var _ = client) {
+            System.out.println(swarm.place().panal("one", "stack", "ps", "--no-trunc", "postgres").said());
+        }
+    }
+
+    @Test
+    @Order(1)
+    void thePrimaryHandsItsRoleOverInAnUpdate() {
+        assertThat(client.during("an update", () -> swarm.panal("service update -q --force postgres_db")))
+                .allMatch(failure -> failure.contains("Try again"));
+
+        assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said()).contains("demoting myself");
+        awaitMembers();
+    }
+
+    @Test
+    @Order(2)
+    void aDrainLosesNoRowAndTheMembersReturn() {
+        assertThat(client.during("a drain", () -> {
+                    swarm.panal("node update --availability drain one");
+                    Eventually.is("containers", "", () -> swarm.panal("ps -q"));
+                    swarm.panal("node update --availability active one");
+                    awaitMembers();
+                }))
+                .allMatch(failure -> failure.contains("Try again"));
+    }
+
+    /// After its drain, the manager does not have the primary.
+    @Test
+    @Order(3)
+    void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
+        String node = nodesWith("primary").getFirst();
+        String etcd = "ps -q -f name=postgres_etcd";
+        String living = swarm.panal(etcd);
+
+        client.during("a power cut", () -> {
+            swarm.place().machine("kill", node).must();
+            Eventually.asserted(() -> assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2));
+            swarm.panal("service update -d --force --update-monitor 1s postgres_etcd");
+        });
+        assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2);
+        assertThat(swarm.panal(etcd)).isEqualTo(living);
+
+        client.during("the return", () -> {
+            swarm.place().machine("start", node).must();
+            Eventually.is("the update", "completed", () -> swarm.panal("service inspect -f {{.UpdateStatus.State}} postgres_etcd"));
+            awaitMembers();
+        });
+        assertThat(swarm.panal(etcd)).isNotEqualTo(living);
+        swarm.awaitNoProblem();
+    }
+
+    /// A request that the proxy sends to the dead node waits two seconds for its connection.
+    @Test
+    @Order(4)
+    void theRouteAvoidsADeadNodeWithoutAnyManager() {
+        assertThat(swarm.nodesOf("shop_web")).contains("one");
+
+        swarm.place().machine("kill", "one").must();
+
+        Eventually.asserted(() -> assertThat(curl("-m 1.9", "?[1-8]").out().lines()).hasSize(8).containsOnly("Welcome to the shop."));
+    }
+}
