@@ -31,8 +31,8 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      #L labels:
-      #L   io.panal.max-unavailable: "1"
+      labels:
+        io.panal.max-unavailable: "1"
 
   db:
     image: patroni
@@ -68,11 +68,11 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      #L labels:
-      #L   io.panal.max-unavailable: "1"
-      #L   # The primary hands its role over. For a replica, Patroni refuses this request.
-      #L   io.panal.pre-stop: >-
-      #L     curl -sS -u "admin:$$(cat /run/secrets/postgres_admin)" -d "{\"leader\": \"$$PATRONI_NAME\"}" 127.0.0.1:8008/switchover
+      labels:
+        io.panal.max-unavailable: "1"
+        # The primary hands its role over. For a replica, Patroni refuses this request.
+        io.panal.pre-stop: >-
+          curl -sS -u "admin:$$(cat /run/secrets/postgres_admin)" -d "{\"leader\": \"$$PATRONI_NAME\"}" 127.0.0.1:8008/switchover
 
   # Leads each connection to the server that says it is the primary.
   primary:
@@ -88,7 +88,7 @@ services:
       start_period: 1h
       start_interval: 2s
     networks: [default, members]
-    # Lets open connections finish.
+    # Lets open transactions finish. The connections of a pool never end by themselves.
     stop_signal: SIGUSR1
     deploy:
       mode: global

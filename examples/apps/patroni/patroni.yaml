@@ -19,6 +19,8 @@ bootstrap:
     synchronous_mode: true
     synchronous_mode_strict: true
     postgresql:
+      # Replicas would wait for a new primary to create them, and commits for the replicas.
+      use_slots: false
       use_pg_rewind: true
       remove_data_directory_on_rewind_failure: true
       parameters:

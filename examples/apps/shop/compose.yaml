@@ -26,7 +26,7 @@ services:
       placement: {max_replicas_per_node: 1}
       labels:
         io.panal.https: ${SITE:-shop.test}:8000
-      #L   io.panal.max-unavailable: "1"
+        io.panal.max-unavailable: "1"
 
 configs:
   code: {file: shop.py}

@@ -6,21 +6,33 @@ import psycopg2, psycopg2.errors
 PASSWORD = pathlib.Path("/run/secrets/postgres_shop").read_text().strip()
 # Requests that wait for the database must leave threads for the other pages.
 connections = threading.Semaphore(24)
+idle = []
 
 
-def query(statement, *values):
-    """Returns after the commit."""
-    if not connections.acquire(blocking=False):
-        raise psycopg2.OperationalError("too many requests wait")
+def commit(connection, statement, values):
     try:
-        with contextlib.closing(psycopg2.connect(os.environ["DATABASE"], password=PASSWORD)) as connection, connection:
-            cursor = connection.cursor()
+        with connection, connection.cursor() as cursor:
             try:
                 cursor.execute(statement, values)
             except psycopg2.errors.UndefinedTable:
                 connection.rollback()
                 cursor.execute("create table if not exists orders (id bigint primary key); " + statement, values)
-            return "".join(f"{row[0]}\n" for row in cursor)
+            rows = "".join(f"{row[0]}\n" for row in cursor)
+    except psycopg2.Error:
+        connection.close()
+        raise
+    idle.append(connection)
+    return rows
+
+
+def query(statement, *values):
+    if not connections.acquire(blocking=False):
+        raise psycopg2.OperationalError("too many requests wait")
+    try:
+        # An idle connection may lead to a task that has ended, so a new one gets a second attempt.
+        with contextlib.suppress(IndexError, psycopg2.Error):
+            return commit(idle.pop(), statement, values)
+        return commit(psycopg2.connect(os.environ["DATABASE"], password=PASSWORD), statement, values)
     finally:
         connections.release()
 
