@@ -85,6 +85,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Or the kernel's table of connections is 90 % full. Or none of the host's name servers answers,
         /// although one has answered a task before, or tasks have been asking for outside names for 30
         /// seconds. "No such name" is an answer. The message has the cure.
+        ///
+        /// Or a [moving address](addresses.md#problems) has no holder, several, or a single candidate.
         NETWORKS,
         /// The node is locked, a file of its swarm is damaged, or it reaches no leader.
         ///
@@ -140,6 +142,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// stop. A run of a scheduled job lasts beyond the next one's time. An update is paused, no node
         /// suits a global service, or the load has needed more tasks than the service's maximum for 20
         /// seconds.
+        ///
+        /// These checks read ended tasks, so keep `--task-history-limit` at 3 or more. Below 2, each new task
+        /// begins the 30 seconds anew, and a restart delay above 5 seconds counts as meant, even after a
+        /// failure, unless the condition is `on-failure`.
         ///
         /// Run `panal service why SERVICE`: see
         /// [Find out why a service does not run](../guides/troubleshoot.md).

@@ -120,10 +120,10 @@ final class Restarts {
         if (lost.status().state() == TaskState.FAILED && mayNeedQuorum(service)) {
             start = startWithOthers(service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }
-        Task replacement = Tasks.inSlot(turn, service, slot.key(), TaskState.READY)
-                .startingAfter(start)
-                .restartedAt(history(service, lost), crashes);
-        plan.put(replacement);
+        Task replacement = Pulls.keepsRevision(lost, service, view)
+                ? Tasks.like(lost, turn)
+                : Tasks.inSlot(turn, service, slot.key(), TaskState.READY);
+        plan.put(replacement.startingAfter(start).restartedAt(history(service, lost), crashes));
         plan.askAt(start);
     }
 
