@@ -128,7 +128,7 @@ final class Restarts {
     }
 
     private static boolean mayNeedQuorum(Service service) {
-        return service.spec().taskTemplate().containerSpec().stream()
+        return service.spec().maxUnavailable().isPresent() || service.spec().taskTemplate().containerSpec().stream()
                 .anyMatch(container -> container.namesSlots() && container.healthcheck().isPresent());
     }
 
