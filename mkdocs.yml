@@ -43,7 +43,11 @@ nav:
       - Data:
           - guides/database.md
           - guides/move-a-volume.md
+          - guides/galera.md
+          - guides/redis.md
           - guides/back-up-a-volume.md
+          - guides/patroni.md
+          - guides/shop.md
       - Servers:
           - guides/add-a-server.md
           - guides/maintenance.md

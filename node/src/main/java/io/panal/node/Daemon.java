@@ -336,6 +336,7 @@ public final class Daemon {
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
                     proxy.addresses().clearForShutdown();
+                    ContainerShutdown.handOver(opened.containers(), systemd::stopsWithin);
                     node.announceShutdown();
                 } else {
                     node.announceRestart();
