@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.INFO;
 import io.panal.consensus.link.NettyMemory;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.RuncVersion;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.specification.DockerPaths;

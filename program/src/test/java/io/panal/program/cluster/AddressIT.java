@@ -111,7 +111,7 @@ class AddressIT {
     }
 
     private void failsNoRequest(Runnable operation) throws InterruptedException {
-        var requests = Requests.to(Collections.nCopies(4, new InetSocketAddress(address, 8080)));
+        var requests = Requests.to(Collections.nCopies(4, new InetSocketAddress(address, 8081)));
         try (requests) {
             operation.run();
             long before = requests.made();
@@ -130,6 +130,8 @@ class AddressIT {
 
     @Test
     void aDrainAndAShutdownFailNoRequest() throws InterruptedException {
+        panal("service create -q --name everywhere --mode global -p 8081:80 " + swarm.image())
+                .must();
         String first = holder();
         failsNoRequest(() -> {
             panal("node update --availability drain " + first).must();
@@ -146,6 +148,7 @@ class AddressIT {
             awaitTwoCandidates();
         });
         assertThat(holder()).isEqualTo(first);
+        panal("service rm everywhere").must();
     }
 
     @Test

@@ -1,15 +1,15 @@
-package io.panal.node;
+package io.panal.containers.lifecycle;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /// The version of runc, as shown by `docker info`.
-final class RuncVersion {
+public final class RuncVersion {
     private RuncVersion() {}
 
     /// @throws IOException if runc is missing, with what to install
-    static String read() throws IOException {
+    public static String read() throws IOException {
         Process process;
         try {
             process = new ProcessBuilder("runc", "--version")
