@@ -16,6 +16,7 @@ import io.panal.containers.store.ContainerdProcess;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
+import io.panal.core.model.MovingAddress;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.http.ClientLimits;
@@ -37,6 +38,7 @@ import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
+import io.panal.proxy.keepalived.AddressProbe;
 import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,6 +107,11 @@ final class EngineHost implements AutoCloseable {
                             throw new IOException("this host does not measure");
                         },
                         new NodeProxies() {
+                            @Override
+                            public AddressProbe probe(Id<Node> node, MovingAddress address) {
+                                return new AddressProbe("", List.of());
+                            }
+
                             @Override
                             public Optional<String> ownProblem() {
                                 return Optional.empty();
