@@ -171,8 +171,8 @@ class UpdateTest {
     void anUpdateWaitsForThePullOfALivingNodeThatCanMakeOne(boolean pullsEarly, String expected) {
         FakeCluster cluster = FakeCluster.of(2);
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.DRAIN);
-        cluster.report = Optional.of(
-                new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(), pullsEarly, Optional.empty()));
+        cluster.report = Optional.of(new Membership.Report(
+                "", Optional.empty(), Optional.empty(), "", "", List.of(), pullsEarly, Optional.empty()));
         cluster.changeLeader();
         Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
         cluster.settle();
