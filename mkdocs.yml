@@ -46,6 +46,8 @@ nav:
           - guides/galera.md
           - guides/redis.md
           - guides/back-up-a-volume.md
+          - guides/patroni.md
+          - guides/shop.md
       - Servers:
           - guides/add-a-server.md
           - guides/maintenance.md
@@ -100,6 +102,7 @@ nav:
           - reference/scaling.md
           - reference/builder.md
           - reference/routes.md
+          - reference/addresses.md
           - reference/guards.md
           - reference/traefik.md
           - reference/volumes.md

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.INFO;
 import io.panal.consensus.link.NettyMemory;
 import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.RuncVersion;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.specification.DockerPaths;
@@ -245,7 +246,7 @@ public final class Daemon {
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
-            var health = new NodeHealth(this::stopAfterFailure);
+            var health = new NodeHealth(proxy.addresses(), this::stopAfterFailure);
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -335,6 +336,7 @@ public final class Daemon {
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
+                    proxy.addresses().clearForShutdown();
                     ContainerShutdown.handOver(opened.containers(), systemd::stopsWithin);
                     node.announceShutdown();
                 } else {
