@@ -32,6 +32,8 @@ postgresql:
   data_dir: /var/lib/postgresql/data
   pgpass: /tmp/pgpass
   use_unix_socket: true
+  # Otherwise the first replica, and so the first commit, waits 90 seconds for a slow checkpoint.
+  basebackup: {checkpoint: fast}
   pg_hba:
     - local all postgres peer
     - host replication replicator all scram-sha-256
