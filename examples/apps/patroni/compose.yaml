@@ -17,7 +17,8 @@ services:
       ETCD_INITIAL_ADVERTISE_PEER_URLS: "http://etcd-{{.Task.Slot}}:2380"
       ETCD_ADVERTISE_CLIENT_URLS: "http://etcd-{{.Task.Slot}}:2379"
       ETCD_INITIAL_CLUSTER: etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380,etcd-3=http://etcd-3:2380
-      ETCD_AUTO_COMPACTION_RETENTION: 1h
+      # patroni.yaml says why.
+      ETCD_ENABLE_V2: "true"
       # A member that returns forces no election.
       ETCD_PRE_VOTE: "true"
     healthcheck:

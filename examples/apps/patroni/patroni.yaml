@@ -1,5 +1,6 @@
 scope: postgres
-etcd3:
+# Not `etcd3`: with that, a primary of Patroni 3.0.2 that returns from a network cut can overwrite its successor's lock, and rows are lost.
+etcd:
   hosts: [etcd-1:2379, etcd-2:2379, etcd-3:2379]
 restapi:
   listen: 0.0.0.0:8008
