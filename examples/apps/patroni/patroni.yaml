@@ -1,5 +1,6 @@
 scope: postgres
-etcd3:
+# Not `etcd3`: with that, a primary of Patroni 3.0.2 that returns from a network cut can overwrite its successor's lock, and rows are lost.
+etcd:
   hosts: [etcd-1:2379, etcd-2:2379, etcd-3:2379]
 restapi:
   listen: 0.0.0.0:8008
@@ -32,6 +33,8 @@ postgresql:
   data_dir: /var/lib/postgresql/data
   pgpass: /tmp/pgpass
   use_unix_socket: true
+  # Otherwise the first replica, and so the first commit, waits 90 seconds for a slow checkpoint.
+  basebackup: {checkpoint: fast}
   pg_hba:
     - local all postgres peer
     - host replication replicator all scram-sha-256
