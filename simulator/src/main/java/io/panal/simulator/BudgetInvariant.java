@@ -44,27 +44,37 @@ final class BudgetInvariant {
         }
         return task.desiredState() == TaskState.SHUTDOWN
                 && after.tasksOf(task.serviceId()).stream()
-                        .noneMatch(other -> other.place().equals(task.place()) && other.isDesired() && runs(other, after));
+                        .noneMatch(
+                                other -> other.place().equals(task.place()) && other.isDesired() && runs(other, after));
     }
 
     private static long missingBeside(Task taken, Service service, Batch batch, View view) {
-        Duration monitor = service.spec().updateConfig().flatMap(ServiceSpec.UpdateConfig::monitor).orElse(Duration.ofSeconds(5));
+        Duration monitor = service.spec()
+                .updateConfig()
+                .flatMap(ServiceSpec.UpdateConfig::monitor)
+                .orElse(Duration.ofSeconds(5));
         List<Task> others = view.tasksOf(service.id()).stream()
                 .filter(task -> !task.place().equals(taken.place()))
                 .toList();
         long ready = others.stream()
                 .filter(task -> task.isDesired() && runs(task, view) && !mayBePaused(task, view))
-                .filter(task -> !task.pace().runningSince().orElseThrow().plus(monitor).isAfter(batch.at()))
+                .filter(task ->
+                        !task.pace().runningSince().orElseThrow().plus(monitor).isAfter(batch.at()))
                 .map(Task::place)
                 .distinct()
                 .count();
-        long desired = taken.isGlobal() ? others.stream().map(Task::place).distinct().count() : service.spec().replicas() - 1;
+        long desired = taken.isGlobal()
+                ? others.stream().map(Task::place).distinct().count()
+                : service.spec().replicas() - 1;
         return desired - ready;
     }
 
     private static boolean runs(Task task, View view) {
         return task.status().isReady()
-                && task.nodeId().flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
+                && task.nodeId()
+                        .flatMap(view.nodes()::find)
+                        .filter(node -> !node.isDown())
+                        .isPresent();
     }
 
     private static boolean mayBePaused(Task task, View view) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A service with a disruption budget under random commands and faults. [BudgetInvariant] checks each batch. At the
-/// end nothing may wait, and the members must be apart again.
+/// A service with a disruption budget under random commands and faults. [BudgetInvariant] checks each batch. At
+/// the end nothing may wait, and the members must be apart again.
 class BudgetChaosTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test
@@ -66,14 +66,19 @@ class BudgetChaosTest {
             hasVolumes = seed % 5 > 1;
             limit = seed % 7 == 0 ? 2 : 1;
             swarm.images().say("slow", new Fate.Checked(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
-            swarm.images().say("sick", new Fate.Checked(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
+            swarm.images()
+                    .say(
+                            "sick",
+                            new Fate.Checked(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
             swarm.images().say("never", new Fate.Checked(Optional.empty(), Optional.empty()));
             swarm.images().say("crash", new Fate.Exits(1, Duration.ofSeconds(2)));
         }
 
         private Command deploy(String image, int replicas) {
             String[] mounts = hasVolumes
-                    ? new String[] {"data-{{.Task.Slot}},io.panal.volume.move=drain,io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *"}
+                    ? new String[] {
+                        "data-{{.Task.Slot}},io.panal.volume.move=drain,io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *"
+                    }
                     : new String[0];
             return user.deploy(VolumeUser.withBudget(
                     VolumeUser.spec("db", image, isGlobal ? 0 : replicas, "", mounts),
@@ -114,16 +119,20 @@ class BudgetChaosTest {
         }
 
         private void insist(Supplier<Command> command) {
-            Stream<Response> responses = Stream.generate(() -> swarm.await(swarm.managers().getFirst(), command.get()));
-            assertThat(responses.limit(10).anyMatch(Response.Done.class::isInstance)).isTrue();
+            Stream<Response> responses =
+                    Stream.generate(() -> swarm.await(swarm.managers().getFirst(), command.get()));
+            assertThat(responses.limit(10).anyMatch(Response.Done.class::isInstance))
+                    .isTrue();
         }
 
         private List<String> open() {
             List<String> open = new ArrayList<>(ConvergenceChecks.open(swarm));
             BudgetWaits.of(service(), swarm.view()).forEach(wait -> open.add(wait.sentence()));
             List<String> places = user.places("db");
-            if (Set.copyOf(places).size() < places.size() || service().rebalanceUnderWay().isPresent()) {
-                open.add("members are on %s%n%s%n%s".formatted(places, service().updateStatus(), service().rebalance()));
+            if (Set.copyOf(places).size() < places.size()
+                    || service().rebalanceUnderWay().isPresent()) {
+                open.add("members are on %s%n%s%n%s"
+                        .formatted(places, service().updateStatus(), service().rebalance()));
             }
             return open;
         }
@@ -136,12 +145,18 @@ class BudgetChaosTest {
             Service known = service();
             String volume = "data-" + chance.nextInt(1, 4);
             switch (chance.nextInt(13)) {
-                case 0, 1, 2 -> ask(deploy(any(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")), any(List.of(3, 3, 3, 5))));
-                case 3 -> ask(new Command.UpdateService(known.id(), known.meta().version().index(), known.spec(), true, ""));
+                case 0, 1, 2 ->
+                    ask(deploy(
+                            any(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")),
+                            any(List.of(3, 3, 3, 5))));
+                case 3 ->
+                    ask(new Command.UpdateService(
+                            known.id(), known.meta().version().index(), known.spec(), true, ""));
                 case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
                 case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
                 case 9 -> ask(new Command.RebalanceServices(List.of()));
-                case 10 -> ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
+                case 10 ->
+                    ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
                 default -> ask(user.move(volume, any(swarm.machines())));
             }
         }
@@ -156,7 +171,11 @@ class BudgetChaosTest {
         private void befall() {
             switch (chance.nextInt(9)) {
                 case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
-                case 2 -> user.live("db").stream().filter(task -> swarm.running().contains(task.id())).findFirst().ifPresent(swarm::kill);
+                case 2 ->
+                    user.live("db").stream()
+                            .filter(task -> swarm.running().contains(task.id()))
+                            .findFirst()
+                            .ifPresent(swarm::kill);
                 case 3 -> swarm.log().transfer();
                 default -> heal();
             }

@@ -69,8 +69,9 @@ class DisruptionBudgetTest {
             default -> user.ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp("run", "", false)));
         }
 
-        assertThat(causes()).anyMatch(cause -> cause.startsWith("service etcd: the " + work)
-                && cause.endsWith("waits for %s, whose node %s is down".formatted(dead, third.name())));
+        assertThat(causes())
+                .anyMatch(cause -> cause.startsWith("service etcd: the " + work)
+                        && cause.endsWith("waits for %s, whose node %s is down".formatted(dead, third.name())));
         assertThat(swarm.running()).hasSize(2).isEqualTo(living);
         assertThat(user.volume(volume).backups().last()).isEmpty();
 
@@ -90,7 +91,8 @@ class DisruptionBudgetTest {
 
         swarm.await(swarm.managers().getFirst(), user.set(second, Node.Availability.DRAIN));
 
-        assertThat(swarm.view().nodes().require(second.id()).spec().availability()).isEqualTo(Node.Availability.DRAIN);
+        assertThat(swarm.view().nodes().require(second.id()).spec().availability())
+                .isEqualTo(Node.Availability.DRAIN);
         assertThat(swarm.view().nodes().require(third.id()).isDown()).isFalse();
         world.advance(Duration.ofSeconds(60));
         assertThat(swarm.running()).isEqualTo(living);
@@ -103,7 +105,9 @@ class DisruptionBudgetTest {
 
         deploy("broken:2", DATA);
 
-        assertThat(user.live("etcd")).hasSize(3).allMatch(task -> swarm.view().revisionOf(task).imageName().equals("broken:2"));
+        assertThat(user.live("etcd"))
+                .hasSize(3)
+                .allMatch(task -> swarm.view().revisionOf(task).imageName().equals("broken:2"));
         deploy("etcd:1", DATA);
         assertWellAndApart();
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service;
+import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -76,7 +76,10 @@ class ReferencePagesTest {
                 + labels("Scaling", LabelPlace.SERVICE, "scale.*")
                 + labels("Volumes", LabelPlace.VOLUME, "(?!backup).*")
                 + labels("Backups", LabelPlace.VOLUME, "backup.*")
-                + labels("Start order, hooks, schedules and hosts", LabelPlace.SERVICE, "(?!https|scale|update|max-unavailable).*")
+                + labels(
+                        "Start order, hooks, schedules and hosts",
+                        LabelPlace.SERVICE,
+                        "(?!https|scale|update|max-unavailable).*")
                 + labels("The swarm", LabelPlace.SWARM, ".*")
                 + labels("Secrets", LabelPlace.SECRET, ".*")
                 + labels("Configs", LabelPlace.CONFIG, ".*");

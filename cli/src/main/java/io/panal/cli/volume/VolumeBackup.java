@@ -127,8 +127,10 @@ final class VolumeBackup {
             return false;
         }
         if (volume.text("Backup.ID").equals(id)) {
-            String step = volume.has("WaitsFor") ? "waiting for " + volume.text("WaitsFor") : (isCheck() ? "trying its backup" : "saving " + Sizes.decimal(volume.number("SizeBytes")))
-                    + " on " + volume.text("Hostname");
+            String step = volume.has("WaitsFor")
+                    ? "waiting for " + volume.text("WaitsFor")
+                    : (isCheck() ? "trying its backup" : "saving " + Sizes.decimal(volume.number("SizeBytes"))) + " on "
+                            + volume.text("Hostname");
             if (!step.equals(told)) {
                 display.line(name, step);
                 told = step;

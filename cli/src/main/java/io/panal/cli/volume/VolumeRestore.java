@@ -78,8 +78,9 @@ final class VolumeRestore {
                 && !volume.text("LastGoodCheck.Snapshot").equals(begun.text("Snapshot.ID"))) {
             session.out().flush();
             session.err()
-                    .println("Warning: the last check of a backup of %1$s failed: %2$s. `panal volume snapshots %1$s` lists earlier ones."
-                            .formatted(name, volume.text("LastCheck.Error")));
+                    .println(
+                            "Warning: the last check of a backup of %1$s failed: %2$s. `panal volume snapshots %1$s` lists earlier ones."
+                                    .formatted(name, volume.text("LastCheck.Error")));
         }
         for (String secret : begun.texts("ChangedSecrets")) {
             session.out().flush();

@@ -258,8 +258,11 @@ public final class Rollout {
     }
 
     private void show(Seen seen) {
-        seen.standings().forEach((name, standing) ->
-                show(name, standing, seen.services().getOrDefault(name, JsonObject.empty()).texts("Waits")));
+        seen.standings()
+                .forEach((name, standing) -> show(
+                        name,
+                        standing,
+                        seen.services().getOrDefault(name, JsonObject.empty()).texts("Waits")));
         if (seen.services().size() > MOST_LINES) {
             line(stack, seen.running() + " of " + seen.desired() + " tasks run", true);
         }

@@ -71,7 +71,8 @@ public final class Reasons {
 
     /// A task that was killed after its grace period has an error too, and so has one that waits to be stopped.
     public static boolean hasFailed(JsonObject task) {
-        return !task.text("Status.Err").isEmpty() && !List.of("shutdown", "running").contains(task.text("Status.State"));
+        return !task.text("Status.Err").isEmpty()
+                && !List.of("shutdown", "running").contains(task.text("Status.State"));
     }
 
     /// The end of a task's name; empty for a job's first task while it has no node.

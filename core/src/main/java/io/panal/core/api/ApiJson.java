@@ -161,7 +161,8 @@ public final class ApiJson {
         view.services().find(service).stream()
                 .flatMap(found -> BudgetWaits.of(found, view).stream())
                 .filter(wait -> wait.work() == BudgetWaits.Work.DRAIN)
-                .forEach(wait -> node.put(wait.task().id().value(), "waits for " + wait.awaited().phrase()));
+                .forEach(wait -> node.put(
+                        wait.task().id().value(), "waits for " + wait.awaited().phrase()));
         return node;
     }
 

@@ -62,7 +62,8 @@ final class ServiceCalls {
 
     static Answered inspect(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
-        return Answered.json(200, ApiJson.service(ask.view(), service, ask.query().isSet("insertDefaults")));
+        return Answered.json(
+                200, ApiJson.service(ask.view(), service, ask.query().isSet("insertDefaults")));
     }
 
     /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.

@@ -1,8 +1,8 @@
 package io.panal.core.health;
 
+import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.orchestrator.BudgetWaits.Wait;
 import io.panal.core.manager.orchestrator.BudgetWaits.Work;
-import io.panal.core.manager.orchestrator.BudgetWaits;
 import io.panal.core.manager.scheduler.DisruptionBudget;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.model.Condition;
@@ -30,7 +30,8 @@ final class MemberProblems {
     static List<Problem> of(Observation seen) {
         return seen.view().services().all().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
-                .flatMap(service -> Stream.concat(lastingWait(service, seen).stream(), majority(service, seen).stream()))
+                .flatMap(
+                        service -> Stream.concat(lastingWait(service, seen).stream(), majority(service, seen).stream()))
                 .toList();
     }
 
@@ -50,7 +51,8 @@ final class MemberProblems {
     }
 
     private static Instant since(Wait wait, Service service) {
-        return Collections.max(List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
+        return Collections.max(
+                List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
     }
 
     private static Problem problem(Wait wait, Service service, Observation seen) {
@@ -58,12 +60,17 @@ final class MemberProblems {
         String otherwise = wait.work() == Work.BACKUP
                 ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
                 : "if the service may lose one more, run `docker service update -d --label-add %s=%d %s`"
-                        .formatted(Label.MAX_UNAVAILABLE, service.spec().maxUnavailable().orElseThrow() + 1, name);
+                        .formatted(
+                                Label.MAX_UNAVAILABLE,
+                                service.spec().maxUnavailable().orElseThrow() + 1,
+                                name);
         Condition what = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
                 "bring that task back; " + otherwise);
-        return Problem.of(Problem.Subject.of(service), what.withSubject("budget").withSince(seen.dated(since(wait, service))))
+        return Problem.of(
+                        Problem.Subject.of(service),
+                        what.withSubject("budget").withSince(seen.dated(since(wait, service))))
                 .following(wait.awaited().node().filter(NodeProblems::isMissed));
     }
 
@@ -78,7 +85,11 @@ final class MemberProblems {
         }
         String name = service.spec().name();
         String cause = "service %s: %d of its %d members are on %s, so the loss of that node takes the majority"
-                .formatted(name, crowded.get().getValue(), replicas, VolumeWaits.hostname(crowded.get().getKey(), view));
+                .formatted(
+                        name,
+                        crowded.get().getValue(),
+                        replicas,
+                        VolumeWaits.hostname(crowded.get().getKey(), view));
         String cure = "when another node can take one, `panal node rebalance %s` moves it there".formatted(name);
         Instant since = Members.of(service, view).values().stream()
                 .filter(task -> task.nodeId().equals(Optional.of(crowded.get().getKey())))
@@ -88,6 +99,7 @@ final class MemberProblems {
         Condition what = view.nodes().size() == 1
                 ? Condition.note(Condition.Kind.SERVICES, cause, cure)
                 : Condition.warning(Condition.Kind.SERVICES, cause, cure);
-        return Optional.of(Problem.of(Problem.Subject.of(service), what.withSubject("majority").withSince(seen.dated(since))));
+        return Optional.of(Problem.of(
+                Problem.Subject.of(service), what.withSubject("majority").withSince(seen.dated(since))));
     }
 }

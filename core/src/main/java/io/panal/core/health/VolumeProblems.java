@@ -70,14 +70,13 @@ final class VolumeProblems {
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
                 && !VolumeClaims.users(volume.name(), seen.view()).isEmpty();
-        boolean isMember = isStuck && VolumeClaims.users(volume.name(), seen.view()).stream()
-                .anyMatch(user -> user.spec().maxUnavailable().isPresent());
+        boolean isMember = isStuck
+                && VolumeClaims.users(volume.name(), seen.view()).stream()
+                        .anyMatch(user -> user.spec().maxUnavailable().isPresent());
         String cure = isMember
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
-        return isStuck
-                ? unusable("is on %s, which is drained", cure.formatted(volume.name()))
-                : Optional.empty();
+        return isStuck ? unusable("is on %s, which is drained", cure.formatted(volume.name())) : Optional.empty();
     }
 
     private String cureOfLoss() {

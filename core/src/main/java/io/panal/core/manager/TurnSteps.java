@@ -129,7 +129,12 @@ final class TurnSteps {
         boolean hasReturned = turn.draft().changes().stream()
                 .anyMatch(change -> change instanceof Change.Put(Node node)
                         && isOpen.test(node)
-                        && turn.draft().base().nodes().find(node.id()).filter(isOpen).isEmpty());
+                        && turn.draft()
+                                .base()
+                                .nodes()
+                                .find(node.id())
+                                .filter(isOpen)
+                                .isEmpty());
         if (hasReturned) {
             turn.view().services().all().stream()
                     .filter(service -> service.spec().maxUnavailable().isPresent())
@@ -170,8 +175,9 @@ final class TurnSteps {
             case Change.Put(Volume volume) -> {
                 Optional<Volume> previous = before.volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
-                if (previous.filter(old ->
-                                old.owner().equals(volume.owner()) && phase(old).equals(phase(volume)) && old.mayPause() == volume.mayPause())
+                if (previous.filter(old -> old.owner().equals(volume.owner())
+                                && phase(old).equals(phase(volume))
+                                && old.mayPause() == volume.mayPause())
                         .isEmpty()) {
                     previous.ifPresent(old -> wake(old, after, agenda));
                     wake(volume, after, agenda);

@@ -223,7 +223,8 @@ class AgentTest {
     void anUnhealthyTaskIsEndedAndFails() {
         running();
 
-        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).containsExactly("stop c1 3", "tell running unhealthy: it is being stopped");
+        assertThat(on(new AgentEvent.Unhealthy(TASK, "")))
+                .containsExactly("stop c1 3", "tell running unhealthy: it is being stopped");
         assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
         assertThat(on(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed task: non-zero exit (137): dockerexec: unhealthy container");

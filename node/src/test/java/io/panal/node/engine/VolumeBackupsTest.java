@@ -102,8 +102,12 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
-        return by.backUp(List.of(new VolumeBackups.Part(
-                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of(), false))), () -> true)
+        return by.backUp(
+                        List.of(new VolumeBackups.Part(
+                                data,
+                                settings,
+                                new VolumeOrder.Backup("run", to, "ours", settings.keep(), 0, List.of(), false))),
+                        () -> true)
                 .getFirst();
     }
 
@@ -248,8 +252,12 @@ class VolumeBackupsTest extends OnOneEngine {
         VolumeSettings settings = settings("by", "live", "keep", "last=1");
         Files.writeString(data.resolve("row"), "production");
         String good = backUp(data, settings).snapshot();
-        backups.backUp(List.of(new VolumeBackups.Part(
-                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of(), false))), () -> true);
+        backups.backUp(
+                List.of(new VolumeBackups.Part(
+                        data,
+                        settings,
+                        new VolumeOrder.Backup("drill", repository, "theirs", settings.keep(), 0, List.of(), false))),
+                () -> true);
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
@@ -267,7 +275,8 @@ class VolumeBackupsTest extends OnOneEngine {
             parts.add(new VolumeBackups.Part(
                     data,
                     settings,
-                    new VolumeOrder.Backup("run", repository, "ours", settings.keep(), plausibleBytes, List.of(), false)));
+                    new VolumeOrder.Backup(
+                            "run", repository, "ours", settings.keep(), plausibleBytes, List.of(), false)));
         }
         backups.backUp(parts, () -> true);
         backups.backUp(parts, () -> true);

@@ -97,12 +97,14 @@ final class BackupJobs {
                 .flatMap(order -> ownership(order).check().stream())
                 .toList();
         if (checks.isEmpty()) {
-            List<Saved> results = backups.backUp(orders.stream()
-                    .map(order -> new VolumeBackups.Part(
-                            copies.data(order.name()),
-                            VolumeSettings.of(order.labels()),
-                            ownership(order).backup().orElseThrow()))
-                    .toList(), () -> !awaitingBudget.contains(id));
+            List<Saved> results = backups.backUp(
+                    orders.stream()
+                            .map(order -> new VolumeBackups.Part(
+                                    copies.data(order.name()),
+                                    VolumeSettings.of(order.labels()),
+                                    ownership(order).backup().orElseThrow()))
+                            .toList(),
+                    () -> !awaitingBudget.contains(id));
             for (int at = 0; at < orders.size(); at++) {
                 Saved result = results.get(at);
                 saved.put(

@@ -19,7 +19,8 @@ final class ScaleChecks {
     static Optional<String> refusal(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (!spec.maxUnavailable().equals(spec.settings().find(Label.MAX_UNAVAILABLE))) {
-            return Optional.of("the label %s is not for jobs, whose tasks end: remove it".formatted(Label.MAX_UNAVAILABLE));
+            return Optional.of(
+                    "the label %s is not for jobs, whose tasks end: remove it".formatted(Label.MAX_UNAVAILABLE));
         }
         return ofPolicy(service, view).or(() -> ofCallers(service, view));
     }

@@ -1,7 +1,7 @@
 package io.panal.core.manager.orchestrator;
 
-import io.panal.core.manager.scheduler.DisruptionBudget.Absence;
 import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.DisruptionBudget.Absence;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -48,7 +48,9 @@ public final class BudgetWaits {
         if (service.spec().maxUnavailable().isEmpty()) {
             return List.of();
         }
-        Instant latest = Stream.concat(Stream.of(service.meta()), view.tasksOf(service.id()).stream().map(Task::meta))
+        Instant latest = Stream.concat(
+                        Stream.of(service.meta()),
+                        view.tasksOf(service.id()).stream().map(Task::meta))
                 .map(Meta::updatedAt)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
@@ -70,7 +72,8 @@ public final class BudgetWaits {
                 ofNode(task, awaited.get(), placement, view).ifPresent(found::add);
                 ofRebalance(task, awaited.get(), service, view).ifPresent(found::add);
                 if (Updater.isUnderWay(service) && outdated.is(task) && !Pulls.isAwaited(task, service, view)) {
-                    found.add(ofUpdate(task, awaited.get(), service.updateStatus().orElseThrow()));
+                    found.add(
+                            ofUpdate(task, awaited.get(), service.updateStatus().orElseThrow()));
                 }
             } else if (VolumeClaims.of(task, view).stream().anyMatch(volume -> stopsSeveral(volume, task, view))) {
                 boolean _ = budget.take(task);
@@ -95,12 +98,16 @@ public final class BudgetWaits {
 
     private static boolean stopsSeveral(Volume volume, Task task, View view) {
         return (isCopied(volume) || waitingBackup(volume).isPresent())
-                && VolumeClaims.desired(task, view).stream().anyMatch(use -> use.name().equals(volume.name()) && !use.isOfSlot());
+                && VolumeClaims.desired(task, view).stream()
+                        .anyMatch(use -> use.name().equals(volume.name()) && !use.isOfSlot());
     }
 
     private static boolean isCopied(Volume volume) {
         return !volume.isHeld()
-                && volume.transfer().filter(move -> move.backup().isEmpty() && move.progress().isDone()).isPresent();
+                && volume.transfer()
+                        .filter(move ->
+                                move.backup().isEmpty() && move.progress().isDone())
+                        .isPresent();
     }
 
     private static Optional<Volume.Run> waitingBackup(Volume volume) {
@@ -113,8 +120,9 @@ public final class BudgetWaits {
             if (isCopied(volume)) {
                 waits.add(new Wait(Work.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
             }
-            waitingBackup(volume).ifPresent(run -> waits.add(
-                    new Wait(Work.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
+            waitingBackup(volume)
+                    .ifPresent(run -> waits.add(new Wait(
+                            Work.BACKUP, task, "the backup of volume " + volume.name(), run.startedAt(), awaited)));
         }
         return waits;
     }
@@ -124,14 +132,16 @@ public final class BudgetWaits {
             return Optional.empty();
         }
         Node node = view.nodes().require(task.nodeId().orElseThrow());
-        String subject = node.spec().availability() == Node.Availability.DRAIN ? "the drain of " : "the move away from ";
+        String subject =
+                node.spec().availability() == Node.Availability.DRAIN ? "the drain of " : "the move away from ";
         return Optional.of(new Wait(Work.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
     }
 
     private static Optional<Wait> ofRebalance(Task task, Absence awaited, Service service, View view) {
         return service.rebalanceUnderWay()
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
-                        && rebalance.moves().stream().anyMatch(move -> move.task().equals(task.id())))
+                        && rebalance.moves().stream()
+                                .anyMatch(move -> move.task().equals(task.id())))
                 .map(rebalance -> new Wait(Work.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
     }
 

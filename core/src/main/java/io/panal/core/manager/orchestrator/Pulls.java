@@ -78,7 +78,8 @@ public final class Pulls {
     static boolean keepsRevision(Task lost, Service service, View view) {
         return service.isPaused()
                 && !lost.origin().revision().equals(service.revision())
-                && view.failuresOf(service.revision()).stream().anyMatch(task -> task.status().isFailedPull());
+                && view.failuresOf(service.revision()).stream()
+                        .anyMatch(task -> task.status().isFailedPull());
     }
 
     /// The task that Docker would show after this failure.

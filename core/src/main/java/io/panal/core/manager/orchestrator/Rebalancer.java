@@ -11,8 +11,8 @@ import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Rebalance;
 import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec.UpdateConfig;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.ServiceSpec.UpdateConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
@@ -22,7 +22,6 @@ import io.panal.core.store.View;
 import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -86,8 +85,8 @@ public final class Rebalancer {
                 staying.put(service.id(), obstacle.get());
                 continue;
             }
-            Map<Boolean, List<Task>> byPin = settled(service, view)
-                    .collect(Collectors.partitioningBy(task -> isPinned(task, view)));
+            Map<Boolean, List<Task>> byPin =
+                    settled(service, view).collect(Collectors.partitioningBy(task -> isPinned(task, view)));
             movable.put(service.id(), byPin.getOrDefault(false, List.of()));
             if (!byPin.getOrDefault(true, List.of()).isEmpty()) {
                 staying.put(
@@ -106,7 +105,12 @@ public final class Rebalancer {
     /// A member takes its volumes along, if nothing else needs them, and it leaves no files behind.
     private static boolean isPinned(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
-        if (volumes.isEmpty() || view.services().require(task.serviceId()).spec().maxUnavailable().isEmpty()) {
+        if (volumes.isEmpty()
+                || view.services()
+                        .require(task.serviceId())
+                        .spec()
+                        .maxUnavailable()
+                        .isEmpty()) {
             return !volumes.isEmpty();
         }
         VolumeClaims.Group group = VolumeClaims.group(volumes.getFirst().name(), view);
@@ -126,7 +130,8 @@ public final class Rebalancer {
             return Plan.NOTHING;
         }
         List<Task> tasks = settled(service, view).toList();
-        List<Task> movable = tasks.stream().filter(task -> movesUnasked(task, view)).toList();
+        List<Task> movable =
+                tasks.stream().filter(task -> movesUnasked(task, view)).toList();
         List<Rebalance.Move> moves = Balance.spreading(service, movable, view).stream()
                 .filter(move -> !wasTried(move.to(), service, turn))
                 .toList();
@@ -153,7 +158,8 @@ public final class Rebalancer {
     }
 
     private static boolean isMoving(Task task, View view) {
-        return VolumeClaims.of(task, view).stream().anyMatch(volume -> volume.transfer().isPresent());
+        return VolumeClaims.of(task, view).stream()
+                .anyMatch(volume -> volume.transfer().isPresent());
     }
 
     private static boolean wasTried(Id<Node> target, Service service, Turn turn) {
@@ -251,8 +257,10 @@ public final class Rebalancer {
                 // The next turn shows whether the new task has got a node.
                 plan.askAt(turn.now());
             }
-        } else if (volumes.stream().allMatch(volume -> Transfers.obstacle(volume, view).isEmpty())) {
-            Id<Node> target = Objects.requireNonNull(moves.get(slot.key().number())).to();
+        } else if (volumes.stream()
+                .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty())) {
+            Id<Node> target =
+                    Objects.requireNonNull(moves.get(slot.key().number())).to();
             var transfer = Volume.Transfer.begun(turn.newId().value(), target, Optional.empty());
             volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
         } else {
@@ -262,7 +270,8 @@ public final class Rebalancer {
 
     private Stream<String> failedMoves(Slot slot) {
         return VolumeClaims.of(slot.newest(), view).stream()
-                .flatMap(volume -> volume.transfers()
+                .flatMap(volume -> volume
+                        .transfers()
                         .last()
                         .filter(last -> !last.isGood() && last.at().isAfter(rebalance.startedAt()))
                         .map(last -> "volume %s did not move: %s".formatted(volume.name(), last.error()))
@@ -292,8 +301,7 @@ public final class Rebalancer {
 
     private void keepOne(Slot slot) {
         Task fresh = slot.desired().getLast();
-        Task spare =
-                fresh.status().isReady() ? slot.desired().getFirst() : fresh;
+        Task spare = fresh.status().isReady() ? slot.desired().getFirst() : fresh;
         plan.put(spare.withDesiredState(TaskState.SHUTDOWN));
     }
 

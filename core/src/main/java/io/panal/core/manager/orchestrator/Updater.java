@@ -5,12 +5,12 @@ import io.panal.core.manager.scheduler.Succession;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Service;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Order;
 import io.panal.core.model.ServiceSpec.UpdateConfig;
-import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
@@ -155,8 +155,7 @@ final class Updater {
     /// In start-first order, stops the old task when the new one is running.
     private void handOver(Slot slot) {
         List<Task> desired = slot.desired();
-        boolean isServed =
-                desired.stream().anyMatch(task -> task.status().isReady() && !outdated.is(task));
+        boolean isServed = desired.stream().anyMatch(task -> task.status().isReady() && !outdated.is(task));
         if (!isServed || !plan.hasRoom()) {
             return;
         }
@@ -168,9 +167,7 @@ final class Updater {
     private void makeRoom(Slot slot) {
         // The service was scaled down during a start-first update.
         if (slot.desired().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
-            slot.desired().stream()
-                    .filter(outdated::is)
-                    .forEach(this::stop);
+            slot.desired().stream().filter(outdated::is).forEach(this::stop);
         }
         Optional<Task> refused = slot.desired().stream()
                 .filter(task -> !outdated.is(task)
@@ -351,7 +348,9 @@ final class Updater {
         long busy = busy(tried, delay);
         // Slots whose old tasks wait for a node come first. Otherwise these old tasks would take the place of new
         // ones.
-        left.sort(Comparator.comparing(Progress::isOpen).thenComparing(this::isMissingMember).reversed());
+        left.sort(Comparator.comparing(Progress::isOpen)
+                .thenComparing(this::isMissingMember)
+                .reversed());
         boolean isHeld = !left.isEmpty() && isHeld(status);
         for (Progress progress : left) {
             if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isOpen())) {

@@ -54,7 +54,8 @@ public final class Balance {
 
         Layout(Service service, List<Task> tasks) {
             need = Need.of(view.revisions().require(service.revision()));
-            hasVolumes = tasks.stream().anyMatch(task -> !VolumeClaims.of(task, view).isEmpty());
+            hasVolumes =
+                    tasks.stream().anyMatch(task -> !VolumeClaims.of(task, view).isEmpty());
             labels = Spread.labels(need.revision().spec());
             tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
                     .add(task));
@@ -136,7 +137,10 @@ public final class Balance {
     /// Only spreads one service, whatever else the nodes run.
     public static List<Rebalance.Move> spreading(Service service, List<Task> movable, View view) {
         var balance = new Balance(view);
-        balance.spread(balance.new Layout(service, movable), view.nodes().all().stream().filter(Filters::takesTasks).toList(), 0);
+        balance.spread(
+                balance.new Layout(service, movable),
+                view.nodes().all().stream().filter(Filters::takesTasks).toList(),
+                0);
         return balance.moves.getOrDefault(service.id(), List.of());
     }
 

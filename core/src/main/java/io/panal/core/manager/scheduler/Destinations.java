@@ -52,7 +52,8 @@ public final class Destinations {
         Map<Id<Node>, Integer> members = new TreeMap<>();
         group.services().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
-                .forEach(service -> Members.byNode(service, view).forEach((node, count) -> members.merge(node, count, Integer::sum)));
+                .forEach(service -> Members.byNode(service, view)
+                        .forEach((node, count) -> members.merge(node, count, Integer::sum)));
         return nodes.stream()
                 .filter(node -> refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(

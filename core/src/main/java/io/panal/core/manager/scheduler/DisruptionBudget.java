@@ -13,7 +13,6 @@ import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -61,7 +60,8 @@ public final class DisruptionBudget {
     ///
     /// @param now by the state's time stamps
     public static DisruptionBudget at(Instant now, Service service, View view) {
-        return new DisruptionBudget(service, view, _ -> true, start -> start.plus(monitor(service)).isAfter(now));
+        return new DisruptionBudget(
+                service, view, _ -> true, start -> start.plus(monitor(service)).isAfter(now));
     }
 
     /// When to ask again after a refusal.
@@ -88,7 +88,10 @@ public final class DisruptionBudget {
         return service.spec().maxUnavailable().isPresent()
                 && task.isDesired()
                 && task.status().isReady()
-                && task.nodeId().flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
+                && task.nodeId()
+                        .flatMap(view.nodes()::find)
+                        .filter(node -> !node.isDown())
+                        .isPresent();
     }
 
     /// The member for which a task must wait; empty if it may go.
@@ -152,7 +155,10 @@ public final class DisruptionBudget {
                 .runningSince()
                 .filter(isMonitored)
                 .map(_ -> absence(
-                        task, "which must first be ready for %d s".formatted(monitor(service).toSeconds()), true));
+                        task,
+                        "which must first be ready for %d s"
+                                .formatted(monitor(service).toSeconds()),
+                        true));
     }
 
     private Optional<Absence> forVolume(Task task, Volume volume) {
@@ -164,7 +170,9 @@ public final class DisruptionBudget {
             return Optional.empty();
         }
         Absence paused = absence(task, "which a backup may pause", true);
-        return volume.backups().current().map(run -> new Absence(paused.phrase(), run.startedAt(), true, paused.node()));
+        return volume.backups()
+                .current()
+                .map(run -> new Absence(paused.phrase(), run.startedAt(), true, paused.node()));
     }
 
     private Absence unready(Task task) {
@@ -176,9 +184,14 @@ public final class DisruptionBudget {
         if (task.pace().crashes() > 1 || !task.isDesired()) {
             return new Absence(name(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
         }
-        boolean isFollowing = view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
-                .anyMatch(old -> !old.isDesired() && !old.isReleased() && nodeOf(old).filter(Node::isDown).isEmpty());
-        return task.isAssigned() || isFollowing || VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
+        boolean isFollowing =
+                view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+                        .anyMatch(old -> !old.isDesired()
+                                && !old.isReleased()
+                                && nodeOf(old).filter(Node::isDown).isEmpty());
+        return task.isAssigned()
+                        || isFollowing
+                        || VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
                 ? absence(task, "which is not ready yet", true)
                 : absence(task, "which has no node", false);
     }

@@ -33,7 +33,8 @@ public final class Members {
             boolean isMember = !task.isGlobal()
                     || task.nodeId()
                             .flatMap(view.nodes()::find)
-                            .filter(node -> Constraint.allMatch(constraints, node) || !(task.isReleased() || node.isDown()))
+                            .filter(node ->
+                                    Constraint.allMatch(constraints, node) || !(task.isReleased() || node.isDown()))
                             .isPresent();
             if (isMember && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
                 members.merge(task.place(), task, BinaryOperator.maxBy(BY_RELEVANCE));
@@ -45,7 +46,9 @@ public final class Members {
     /// The task's node, or that of the volume for which it waits.
     static Optional<Id<Node>> home(Task task, View view) {
         return task.nodeId()
-                .or(() -> VolumeClaims.of(task, view).stream().flatMap(volume -> volume.owner().stream()).findFirst());
+                .or(() -> VolumeClaims.of(task, view).stream()
+                        .flatMap(volume -> volume.owner().stream())
+                        .findFirst());
     }
 
     /// How many members each node has once the moves that are under way have ended.
@@ -75,6 +78,7 @@ public final class Members {
                 .filter(node -> Filters.takesTasks(node) || counts.containsKey(node.id()))
                 .count();
         long share = Math.ceilDiv(service.spec().replicas(), Math.max(1, nodes));
-        return counts.getOrDefault(target.id(), 0) >= Math.max(share, service.spec().maxUnavailable().get());
+        return counts.getOrDefault(target.id(), 0)
+                >= Math.max(share, service.spec().maxUnavailable().get());
     }
 }

@@ -77,7 +77,14 @@ public final class BackupRuns {
                     .or(() -> secret)
                     .orElseThrow()
                     .id();
-            var run = new Volume.Run(asked.id(), repositoryId, turn.now(), volume.name(), check, asked.acceptsSize(), check.isEmpty() && VolumeDisruptions.hasBudget(each, view));
+            var run = new Volume.Run(
+                    asked.id(),
+                    repositoryId,
+                    turn.now(),
+                    volume.name(),
+                    check,
+                    asked.acceptsSize(),
+                    check.isEmpty() && VolumeDisruptions.hasBudget(each, view));
             turn.put(each.withBackups(
                     (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
         }

@@ -113,7 +113,8 @@ public final class Transfers {
     /// A cluster is safer with one member away than with two on one node, and needs no copy when the node returns.
     private static boolean isBetterLeft(VolumeClaims.Group group, Optional<Node> target, View view) {
         return group.services().stream()
-                .filter(service -> service.spec().maxUnavailable().isPresent() && service.spec().replicas() > 1)
+                .filter(service -> service.spec().maxUnavailable().isPresent()
+                        && service.spec().replicas() > 1)
                 .anyMatch(service -> target.isEmpty() || Members.wouldCrowd(service, target.get(), view));
     }
 

@@ -48,7 +48,8 @@ final class VolumeDisruptions {
 
     private DisruptionBudget budgetOf(Task task) {
         return budgets.computeIfAbsent(
-                task.serviceId(), id -> DisruptionBudget.of(turn.view().services().require(id), turn));
+                task.serviceId(),
+                id -> DisruptionBudget.of(turn.view().services().require(id), turn));
     }
 
     /// Allows the pauses of backups in the order of their starts, and withdraws that if a member has failed since.
@@ -61,10 +62,13 @@ final class VolumeDisruptions {
                         .thenComparing(volume -> run(volume).startedAt()))
                 .collect(Collectors.groupingBy(volume -> run(volume).id(), LinkedHashMap::new, Collectors.toList()));
         for (List<Volume> together : byRun.values()) {
-            boolean awaits = !take(together.stream().filter(volume -> volume.pausingBackup().isPresent()).toList());
+            boolean awaits = !take(together.stream()
+                    .filter(volume -> volume.pausingBackup().isPresent())
+                    .toList());
             for (Volume volume : together) {
                 if (run(volume).awaitsBudget() != awaits && turn.takes(volume)) {
-                    turn.put(volume.withBackups(volume.backups().running(run(volume).withAwaitsBudget(awaits))));
+                    turn.put(volume.withBackups(
+                            volume.backups().running(run(volume).withAwaitsBudget(awaits))));
                 }
             }
         }

@@ -87,9 +87,13 @@ public final class VolumeSteps {
 
     private static boolean isDisrupting(String name, View view) {
         return view.volumeNamed(name)
-                .filter(volume -> volume.transfer().isPresent() || volume.backups().current().isPresent())
+                .filter(volume -> volume.transfer().isPresent()
+                        || volume.backups().current().isPresent())
                 .filter(volume -> VolumeDisruptions.hasBudget(volume, view)
-                        || volume.backups().current().filter(Volume.Run::awaitsBudget).isPresent())
+                        || volume.backups()
+                                .current()
+                                .filter(Volume.Run::awaitsBudget)
+                                .isPresent())
                 .isPresent();
     }
 
