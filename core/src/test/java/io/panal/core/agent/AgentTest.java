@@ -226,6 +226,7 @@ class AgentTest {
         assertThat(on(new AgentEvent.Unhealthy(TASK, "")))
                 .containsExactly("stop c1 3", "tell running unhealthy: it is being stopped");
         assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
+        assertThat(after(Duration.ofSeconds(3))).isEmpty();
         assertThat(on(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed task: non-zero exit (137): dockerexec: unhealthy container");
     }
@@ -242,6 +243,7 @@ class AgentTest {
     void anUnhealthyTaskFailsWithTheOutputOfItsCheck() {
         running();
         on(new AgentEvent.Unhealthy(TASK, "no table users"));
+        assertThat(after(Duration.ofSeconds(3))).isEmpty();
 
         assertThat(on(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed unhealthy: no table users"
