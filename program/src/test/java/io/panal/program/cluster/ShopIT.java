@@ -88,7 +88,9 @@ class ShopIT {
                     swarm.panal("node update --availability active one");
                     awaitMembers();
                 }))
-                .allMatch(failure -> failure.contains("Try again"));
+                .filteredOn(failure -> !failure.contains("Try again"))
+                .as("a request may be under way when the address moves")
+                .hasSizeLessThan(2);
     }
 
     /// After its drain, the manager does not have the primary.
