@@ -41,6 +41,11 @@ class ShopIT {
                 "curl -sSk --fail-with-body --connect-to ::%s: %s https://shop.test/%s".formatted(address, options, path));
     }
 
+    /// Those of the manager whose names contain this text.
+    private String containers(String name) {
+        return swarm.place().docker("one", "ps", "-q", "-f", "name=" + name).must();
+    }
+
     private Ran inMember(String node, String command) {
         return swarm.place().inside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
     }
@@ -84,7 +89,7 @@ class ShopIT {
     void aDrainLosesNoRowAndTheMembersReturn() {
         assertThat(client.during("a drain", () -> {
                     swarm.panal("node update --availability drain one");
-                    Eventually.is("containers", "", () -> swarm.panal("ps -q"));
+                    Eventually.is("containers", "", () -> containers("_"));
                     swarm.panal("node update --availability active one");
                     awaitMembers();
                 }))
@@ -98,8 +103,7 @@ class ShopIT {
     @Order(3)
     void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
         String node = nodesWith("primary").getFirst();
-        String etcd = "ps -q -f name=postgres_etcd";
-        String living = swarm.panal(etcd);
+        String living = containers("postgres_etcd");
 
         client.during("a power cut", () -> {
             swarm.place().machine("kill", node).must();
@@ -107,14 +111,14 @@ class ShopIT {
             swarm.panal("service update -d --force --update-monitor 1s postgres_etcd");
         });
         assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2);
-        assertThat(swarm.panal(etcd)).isEqualTo(living);
+        assertThat(containers("postgres_etcd")).isEqualTo(living);
 
         client.during("the return", () -> {
             swarm.place().machine("start", node).must();
             Eventually.is("the update", "completed", () -> swarm.panal("service inspect -f {{.UpdateStatus.State}} postgres_etcd"));
             awaitMembers();
         });
-        assertThat(swarm.panal(etcd)).isNotEqualTo(living);
+        assertThat(containers("postgres_etcd")).isNotEqualTo(living);
         swarm.awaitNoProblem();
     }
 
