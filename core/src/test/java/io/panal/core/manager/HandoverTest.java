@@ -171,7 +171,15 @@ class HandoverTest {
         cluster.advance(Duration.ofSeconds(14));
 
         assertThat(endpointsAt(silent)).isEqualTo(before);
-        assertThat(node("node2").told.orElseThrow().network().overlays().getFirst().services().getFirst().backends())
+        assertThat(node("node2")
+                        .told
+                        .orElseThrow()
+                        .network()
+                        .overlays()
+                        .getFirst()
+                        .services()
+                        .getFirst()
+                        .backends())
                 .hasSize(4)
                 .noneMatch(task -> before.contains(task.ip()));
         cluster.advance(Duration.ofSeconds(2));

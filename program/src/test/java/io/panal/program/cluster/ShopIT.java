@@ -37,8 +37,11 @@ class ShopIT {
     }
 
     private Ran curl(String options, String path) {
-        return Commands.run("sh", "-c",
-                "curl -sSk --fail-with-body --connect-to ::%s: %s https://shop.test/%s".formatted(address, options, path));
+        return Commands.run(
+                "sh",
+                "-c",
+                "curl -sSk --fail-with-body --connect-to ::%s: %s https://shop.test/%s"
+                        .formatted(address, options, path));
     }
 
     /// Those of the manager whose names contain this text.
@@ -70,7 +73,7 @@ class ShopIT {
     void clear() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
-            System.out.println(swarm.place().panal("one", "stack", "ps", "--no-trunc", "postgres").said());
+            System.out.println(swarm.place().docker("two", "ps", "-a").said());
         }
     }
 
@@ -80,7 +83,8 @@ class ShopIT {
         assertThat(client.during("an update", () -> swarm.panal("service update -q --force postgres_db")))
                 .allMatch(failure -> failure.contains("Try again"));
 
-        assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said()).contains("demoting myself");
+        assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said())
+                .contains("demoting myself");
         awaitMembers();
     }
 
@@ -115,7 +119,10 @@ class ShopIT {
 
         client.during("the return", () -> {
             swarm.place().machine("start", node).must();
-            Eventually.is("the update", "completed", () -> swarm.panal("service inspect -f {{.UpdateStatus.State}} postgres_etcd"));
+            Eventually.is(
+                    "the update",
+                    "completed",
+                    () -> swarm.panal("service inspect -f {{.UpdateStatus.State}} postgres_etcd"));
             awaitMembers();
         });
         assertThat(containers("postgres_etcd")).isNotEqualTo(living);
@@ -130,6 +137,7 @@ class ShopIT {
 
         swarm.place().machine("kill", "one").must();
 
-        Eventually.asserted(() -> assertThat(curl("-m 1.9", "?[1-8]").out().lines()).hasSize(8).containsOnly("Welcome to the shop."));
+        Eventually.asserted(() ->
+                assertThat(curl("-m 1.9", "?[1-8]").out().lines()).hasSize(8).containsOnly("Welcome to the shop."));
     }
 }

@@ -192,7 +192,9 @@ record Sites(
                 .collect(Collectors.toSet());
         Map<String, List<String>> rest = new TreeMap<>(servers);
         rest.replaceAll((_, all) -> {
-            List<String> others = all.stream().filter(server -> !avoided.contains(server.split(":", -1)[0])).toList();
+            List<String> others = all.stream()
+                    .filter(server -> !avoided.contains(server.split(":", -1)[0]))
+                    .toList();
             return others.isEmpty() ? all : others;
         });
         return new Sites(routes, rest, awaited, certificates, challenges, passwords, nodes, settings);
