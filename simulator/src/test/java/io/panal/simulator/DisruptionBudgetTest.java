@@ -72,6 +72,7 @@ class DisruptionBudgetTest {
         assertThat(causes())
                 .anyMatch(cause -> cause.startsWith("service etcd: the " + work)
                         && cause.endsWith("waits for %s, whose node %s is down".formatted(dead, third.name())));
+        assertThat(user.problems().toString()).contains(work.equals("backup") ? "needs no pause" : "needs no majority");
         assertThat(swarm.running()).hasSize(2).isEqualTo(living);
         assertThat(user.volume(volume).backups().last()).isEmpty();
 
@@ -123,6 +124,35 @@ class DisruptionBudgetTest {
         assertThat(swarm.running()).hasSize(2);
         user.ask(user.set(third, Node.Availability.ACTIVE));
         assertWellAndApart();
+    }
+
+    @Test
+    void aMemberThatFailsOnItsNewNodeGoesBackAndStays() {
+        SimulatedMachine first = swarm.machines().getFirst();
+        user.ask(user.set(second, Node.Availability.DRAIN));
+        user.ask(user.set(third, Node.Availability.DRAIN));
+        deploy("etcd:1", MOVING);
+
+        swarm.await(swarm.managers().getFirst(), user.set(second, Node.Availability.ACTIVE));
+        swarm.await(swarm.managers().getFirst(), user.set(third, Node.Availability.ACTIVE));
+
+        assertThat(killsAwayFrom(first)).isPositive();
+        assertThat(killsAwayFrom(first)).isZero();
+        assertThat(swarm.running()).hasSize(3);
+    }
+
+    private int killsAwayFrom(SimulatedMachine home) {
+        int kills = 0;
+        for (int look = 0; look < 240; look++) {
+            world.advance(Duration.ofMillis(500));
+            for (Task task : user.live("etcd")) {
+                if (swarm.running().contains(task.id()) && !task.nodeId().equals(Optional.of(home.id()))) {
+                    swarm.kill(task);
+                    kills++;
+                }
+            }
+        }
+        return kills;
     }
 
     @Test

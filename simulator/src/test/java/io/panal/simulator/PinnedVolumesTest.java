@@ -55,7 +55,7 @@ class PinnedVolumesTest {
         assertThat(user.places("db"))
                 .singleElement()
                 .asString()
-                .contains("which is drained", "panal volume move rows NODE");
+                .contains("which is drained: make the node active", "panal volume move rows NODE");
 
         user.ask(user.set(owner, Node.Availability.ACTIVE));
         assertThat(user.places("db")).containsExactly(owner.name());

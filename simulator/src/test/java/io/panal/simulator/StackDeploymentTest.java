@@ -286,6 +286,18 @@ class StackDeploymentTest {
     }
 
     @Test
+    void tasksThatAnUpdateHasNotReachedCountAsRunning() {
+        assertThat(client.deploy(shop("one", "x", "web:1"))).isZero();
+        assertThat(client.panal("service", "update", "-d", "--force", "--update-delay", "1h", "shop_web"))
+                .isZero();
+        swarm.world().advance(Duration.ofSeconds(30));
+
+        assertThat(client.panal("service", "why", "shop_web")).isZero();
+
+        assertThat(client.printed()).contains("3 of 3 tasks of shop_web run.\nNot updated yet: 2.");
+    }
+
+    @Test
     void aFinishedJobIsDoneAndOneThatFailedIsNot() {
         swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
         swarm.images().say("bad", new ImageBehaviour.Fate.Exits(7, Duration.ofSeconds(3)));

@@ -46,14 +46,21 @@ final class ServiceWhy implements Subcommand.Action {
                 .filters(Map.of("service", List.of(service.text("ID")), "_up-to-date", List.of("true"))));
         Set<String> active = ProgressState.activeNodes(engine);
         ProgressState standing = ProgressState.of(service, tasks, active);
-        long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
+        // Tasks that an update has not replaced yet serve too.
+        List<JsonObject> all = engine.list(
+                RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID")))));
+        ProgressState serving = ProgressState.of(service, all, active);
+        long finished = Math.min(serving.running(), ProgressState.finished(service, all));
         String name = service.text("Spec.Name");
         session.out()
                 .println(
                         service.has("JobStatus")
                                 ? ofJob(service, tasks, session)
                                 : "%d of %d tasks of %s run."
-                                        .formatted(standing.running() - finished, standing.desired(), name));
+                                        .formatted(serving.running() - finished, serving.desired(), name));
+        if (serving.running() > standing.running()) {
+            session.out().println("Not updated yet: %d.".formatted(serving.running() - standing.running()));
+        }
         if (finished > 0) {
             session.out()
                     .println(

@@ -57,13 +57,13 @@ final class MemberProblems {
 
     private static Problem problem(Wait wait, Service service, Observation seen) {
         String name = service.spec().name();
+        int raised = service.spec().maxUnavailable().orElseThrow() + 1;
+        int members = Members.of(service, seen.view()).size();
+        String condition = 2 * raised >= members ? "needs no majority of its members" : "may lose one more";
         String otherwise = wait.work() == Work.BACKUP
                 ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
-                : "if the service may lose one more, run `docker service update -d --label-add %s=%d %s`"
-                        .formatted(
-                                Label.MAX_UNAVAILABLE,
-                                service.spec().maxUnavailable().orElseThrow() + 1,
-                                name);
+                : "only if the service %s, run `docker service update -d --label-add %s=%d %s`, and set it back later"
+                        .formatted(condition, Label.MAX_UNAVAILABLE, raised, name);
         Condition what = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),

@@ -98,7 +98,7 @@ public interface Label {
     /// pause for a backup takes a ready task away while this many are missing. The leader also keeps the tasks
     /// on different nodes.
     Setting<Integer> MAX_UNAVAILABLE =
-            label("max-unavailable", LIMIT, DEPLOYER, SERVICE).visible();
+            label("max-unavailable", LIMIT.withExample("1"), DEPLOYER, SERVICE).visible();
 
     /// The most tasks. Every service that scales needs this label.
     Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();

@@ -114,4 +114,8 @@ public record ValueType<T>(String description, String example, String pattern, F
     public <R> ValueType<R> map(Function<T, R> next) {
         return new ValueType<>(description, example, pattern, parser.andThen(next));
     }
+
+    public ValueType<T> withExample(String other) {
+        return new ValueType<>(description, other, pattern, parser);
+    }
 }

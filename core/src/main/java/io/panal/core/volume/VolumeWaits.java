@@ -60,8 +60,14 @@ public final class VolumeWaits {
                 .filter(last -> !last.isGood())
                 .map(last -> " (it could not move: %s)".formatted(last.error()))
                 .orElse("");
-        return "%1$s%2$s: move it with `panal volume move %3$s NODE`, or give the data up with `panal volume forget %3$s`"
-                .formatted(where, failed, volume.name());
+        boolean isActive = volume.owner().flatMap(view.nodes()::find).stream()
+                .allMatch(node -> node.spec().availability() == Node.Availability.ACTIVE);
+        return "%1$s%2$s: %4$s with `panal volume move %3$s NODE`, or give the data up with `panal volume forget %3$s`"
+                .formatted(
+                        where,
+                        failed,
+                        volume.name(),
+                        isActive ? "move it" : "make the node active, or move the volume");
     }
 
     /// Two volumes of one task have different owners.

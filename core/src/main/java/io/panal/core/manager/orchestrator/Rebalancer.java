@@ -166,9 +166,17 @@ public final class Rebalancer {
         Meta changed = turn.view().nodes().require(target).meta();
         return service.rebalance()
                 .filter(last -> turn.dated(last.startedAt()).plus(RETRY_DELAY).isAfter(turn.now()))
-                .filter(last -> changed.updatedAt().isBefore(last.startedAt()))
-                .filter(last -> last.moves().stream().anyMatch(move -> move.to().equals(target)))
+                .filter(last -> hasCostTask(last, service, turn.view())
+                        || (changed.updatedAt().isBefore(last.startedAt())
+                                && last.moves().stream()
+                                        .anyMatch(move -> move.to().equals(target))))
                 .isPresent();
+    }
+
+    /// Then all nodes wait, changed or not: two on which members fail would take turns without a pause.
+    private static boolean hasCostTask(Rebalance last, Service service, View view) {
+        return !last.message().isEmpty()
+                && view.failuresOf(service.revision()).stream().anyMatch(last::isLater);
     }
 
     private static Optional<String> obstacle(Service service, View view) {
@@ -224,8 +232,9 @@ public final class Rebalancer {
                 left.add(slot);
             }
         }
-        Optional<String> failure = updater.decisiveFailure(rules, tried, moves.size())
-                .map(task -> "task %s failed on its new node: %s"
+        Optional<Task> failed = updater.decisiveFailure(rules, tried, moves.size());
+        failed.ifPresent(this::returnVolumes);
+        Optional<String> failure = failed.map(task -> "task %s failed on its new node: %s"
                         .formatted(
                                 task.id(),
                                 task.status().err().isEmpty()
@@ -245,6 +254,10 @@ public final class Rebalancer {
         slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::attend);
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
         long free = atOnce - updater.busy(tried, rules.delay().orElse(Duration.ZERO));
+        if (left.stream().anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
+            // A transfer would outlive a failed rebalance, so the previous member must first prove itself.
+            free = Math.min(free, 1 - updater.busy(tried, monitor));
+        }
         for (int i = 0; i < left.size() && i < free && plan.hasRoom(); i++) {
             move(left.get(i), rules.order());
         }
@@ -257,15 +270,36 @@ public final class Rebalancer {
                 // The next turn shows whether the new task has got a node.
                 plan.askAt(turn.now());
             }
-        } else if (volumes.stream()
-                .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty())) {
-            Id<Node> target =
-                    Objects.requireNonNull(moves.get(slot.key().number())).to();
-            var transfer = Volume.Transfer.begun(turn.newId().value(), target, Optional.empty());
-            volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
+        } else if (canLeave(volumes)) {
+            transfer(
+                    volumes,
+                    Objects.requireNonNull(moves.get(slot.key().number())).to());
         } else {
             plan.askAt(DisruptionBudget.retryAt(turn));
         }
+    }
+
+    /// Its volumes would tie a member for good to the node on which it fails.
+    private void returnVolumes(Task failed) {
+        Rebalance.Move move = Objects.requireNonNull(moves.get(failed.origin().slot()));
+        List<Volume> volumes = VolumeClaims.of(failed, view);
+        if (volumes.stream().allMatch(volume -> volume.isOwnedBy(move.to()))
+                && canLeave(volumes)
+                && fitsOn(move.from())
+                && plan.hasRoom()) {
+            transfer(volumes, move.from());
+        }
+    }
+
+    private boolean canLeave(List<Volume> volumes) {
+        return !volumes.isEmpty()
+                && volumes.stream()
+                        .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
+    }
+
+    private void transfer(List<Volume> volumes, Id<Node> target) {
+        var transfer = Volume.Transfer.begun(turn.newId().value(), target, Optional.empty());
+        volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
     }
 
     private Stream<String> failedMoves(Slot slot) {
@@ -283,10 +317,12 @@ public final class Rebalancer {
         Rebalance.Move move = Objects.requireNonNull(moves.get(slot.key().number()));
         return slot.isRunning()
                 && slot.desired().stream().allMatch(task -> task.id().equals(move.task()) && !isPinned(task, view))
-                && Scheduler.fitsOn(
-                        view.nodes().find(move.to()).stream().toList(),
-                        view.revisions().require(service.revision()),
-                        view);
+                && fitsOn(move.to());
+    }
+
+    private boolean fitsOn(Id<Node> node) {
+        return Scheduler.fitsOn(
+                view.nodes().find(node).stream().toList(), view.revisions().require(service.revision()), view);
     }
 
     /// In start-first order, stops the old task when the new one runs, or the new one if no node takes it.
