@@ -286,6 +286,18 @@ class StackDeploymentTest {
     }
 
     @Test
+    void anUpdateThatWaitsForAMemberDoesNotSayThatNoTaskRuns() {
+        client.deploy(shop("one", "x", "web:1"));
+        client.panal("service", "update", "-d", "--label-add", "io.panal.max-unavailable=1", "shop_web");
+        client.panal("service", "update", "-d", "--constraint-add", "node.labels.a==b", "shop_web");
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(client.panal("service", "why", "shop_web")).isZero();
+
+        assertThat(client.printed()).contains("0 of 3 new tasks of shop_web run.");
+    }
+
+    @Test
     void aFinishedJobIsDoneAndOneThatFailedIsNot() {
         swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
         swarm.images().say("bad", new ImageBehaviour.Fate.Exits(7, Duration.ofSeconds(3)));

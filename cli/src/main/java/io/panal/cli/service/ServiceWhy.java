@@ -48,12 +48,9 @@ final class ServiceWhy implements Subcommand.Action {
         ProgressState standing = ProgressState.of(service, tasks, active);
         long finished = Math.min(standing.running(), ProgressState.finished(service, tasks));
         String name = service.text("Spec.Name");
+        String counted = ProgressState.counted(standing.running() - finished, standing.desired(), service);
         session.out()
-                .println(
-                        service.has("JobStatus")
-                                ? ofJob(service, tasks, session)
-                                : "%d of %d tasks of %s run."
-                                        .formatted(standing.running() - finished, standing.desired(), name));
+                .println(service.has("JobStatus") ? ofJob(service, tasks, session) : counted + " of " + name + " run.");
         if (finished > 0) {
             session.out()
                     .println(

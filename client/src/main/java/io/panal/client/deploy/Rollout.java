@@ -258,24 +258,25 @@ public final class Rollout {
     }
 
     private void show(Seen seen) {
-        seen.standings().forEach((name, standing) ->
-                show(name, standing, seen.services().getOrDefault(name, JsonObject.empty()).texts("Waits")));
+        seen.standings()
+                .forEach((name, standing) ->
+                        show(name, standing, seen.services().getOrDefault(name, JsonObject.empty())));
         if (seen.services().size() > MOST_LINES) {
             line(stack, seen.running() + " of " + seen.desired() + " tasks run", true);
         }
     }
 
-    private void show(String name, ProgressState standing, List<String> waits) {
+    private void show(String name, ProgressState standing, JsonObject service) {
         String error = standing.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
                 .flatMap(List::stream)
                 .filter(Reasons::hasFailed)
                 .map(task -> task.text("Status.Err"))
                 .findFirst()
-                .or(() -> waits.stream().findFirst())
+                .or(() -> service.texts("Waits").stream().findFirst())
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");
-        String text = standing.running() + " of " + standing.desired() + " tasks run" + error;
+        String text = ProgressState.counted(standing.running(), standing.desired(), service) + " run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
         line(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));

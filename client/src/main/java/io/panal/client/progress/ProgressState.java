@@ -30,6 +30,13 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         lacking = List.copyOf(lacking);
     }
 
+    /// Such as `2 of 3 tasks`. The old tasks of an update that waits are not counted, though they still serve.
+    public static String counted(long running, long desired, JsonObject service) {
+        boolean keepsOldTasks = service.has("Waits")
+                && List.of("updating", "rollback_started").contains(service.text("UpdateStatus.State"));
+        return running + " of " + desired + (keepsOldTasks ? " new tasks" : " tasks");
+    }
+
     /// @param tasks the tasks of the current specification, including ended ones
     /// @param activeNodes ids of nodes that are not down
     public static ProgressState of(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes) {
