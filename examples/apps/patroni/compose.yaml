@@ -43,12 +43,11 @@ services:
     command:
       - bash
       - -c
-      - export PATRONI_{SUPERUSER,REPLICATION,RESTAPI}_PASSWORD="$$(cat /run/secrets/postgres_admin)"; exec patroni /patroni.yaml
+      - export PATRONI_{SUPERUSER,REPLICATION}_PASSWORD="$$(cat /run/secrets/postgres_admin)"; exec patroni /patroni.yaml
     environment:
       PATRONI_NAME: "db-{{.Task.Slot}}"
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: "db-{{.Task.Slot}}:5432"
       PATRONI_RESTAPI_CONNECT_ADDRESS: "db-{{.Task.Slot}}:8008"
-      PATRONI_RESTAPI_USERNAME: admin
       PATRONI_SUPERUSER_USERNAME: postgres
       PATRONI_REPLICATION_USERNAME: replicator
     configs:
@@ -73,7 +72,7 @@ services:
         io.panal.max-unavailable: "1"
         # The primary hands its role over. For a replica, Patroni refuses this request.
         io.panal.pre-stop: >-
-          curl -sS -u "admin:$$(cat /run/secrets/postgres_admin)" -d "{\"leader\": \"$$PATRONI_NAME\"}" 127.0.0.1:8008/switchover
+          curl -sS -d "{\"leader\": \"$$PATRONI_NAME\"}" 127.0.0.1:8008/switchover
 
   # Leads each connection to the server that says it is the primary.
   primary:
@@ -107,7 +106,7 @@ volumes:
 
 networks:
   default: {attachable: true}
-  # etcd asks for no password, so clients stay out of its network.
+  # etcd and Patroni ask for no password, so clients stay out of their network.
   members: {internal: true}
 
 secrets:

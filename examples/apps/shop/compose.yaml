@@ -1,6 +1,7 @@
 # A shop that survives the loss of any one of three servers. Deploy ../patroni as `postgres` first.
 #
 #   panal address add 192.0.2.10
+#   panal route settings --accept-terms --email admin@example.com
 #   SITE=shop.example.com panal stack deploy shop
 services:
   web:

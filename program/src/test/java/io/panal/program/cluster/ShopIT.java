@@ -86,6 +86,7 @@ class ShopIT {
         assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said())
                 .contains("demoting myself");
         awaitMembers();
+        assertThat(inMember("one", "patronictl -c /patroni.yaml list").must()).contains("Leader");
     }
 
     @Test
