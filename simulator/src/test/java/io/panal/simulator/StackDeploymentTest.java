@@ -303,10 +303,17 @@ class StackDeploymentTest {
         client.panal("service", "update", "-d", "--label-add", "io.panal.max-unavailable=1", "shop_web");
         client.panal("service", "update", "-d", "--constraint-add", "node.labels.a==b", "shop_web");
         swarm.world().advance(Duration.ofMinutes(1));
-        String node = new VolumeUser(swarm).live("shop_web").stream().flatMap(task -> task.nodeId().stream()).findFirst().orElseThrow().value();
+        String node = new VolumeUser(swarm)
+                .live("shop_web").stream()
+                        .flatMap(task -> task.nodeId().stream())
+                        .findFirst()
+                        .orElseThrow()
+                        .value();
 
-        assertThat(client.panal("node", "update", "--availability", "drain", node)).isZero();
-        assertThat(client.printed()).contains("Do not switch the node off yet: a task on it waits for shop_web.1, which has no node.");
+        assertThat(client.panal("node", "update", "--availability", "drain", node))
+                .isZero();
+        assertThat(client.printed())
+                .contains("Do not switch the node off yet: a task on it waits for shop_web.1, which has no node.");
         assertThat(client.panal("node", "ps", "--no-trunc", node)).isZero();
         assertThat(client.printed()).contains("\"waits for shop_web.1, which has no node\"");
     }

@@ -8,9 +8,7 @@ import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
-import io.panal.client.text.Text;
 import io.panal.core.access.Operation;
-import io.panal.core.model.Label;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +54,17 @@ final class NodeUpdate implements Subcommand.Action {
         send(session.engine(), node);
         session.out().println(reference);
         if (arguments.text("availability").equals("drain")) {
-            var filters = Map.of("label", List.of(Label.MAX_UNAVAILABLE.key()));
-            session.engine().list(RequestPath.of(Operation.SERVICE_LIST).filters(filters)).stream()
-                    .flatMap(service -> service.texts("Waits").stream())
-                    .forEach(wait -> session.err().println(Text.capital(wait) + "."));
+            var filters = Map.of("node", List.of(node.text("ID")), "desired-state", List.of("running"));
+            session.out().flush();
+            for (JsonObject task :
+                    session.engine().list(RequestPath.of(Operation.TASK_LIST).filters(filters))) {
+                if (task.text("Status.State").equals("running")
+                        && !task.text("Status.Err").isEmpty()) {
+                    session.err()
+                            .println("Do not switch the node off yet: a task on it %s."
+                                    .formatted(task.text("Status.Err")));
+                }
+            }
         }
         return 0;
     }

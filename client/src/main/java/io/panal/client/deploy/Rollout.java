@@ -273,6 +273,11 @@ public final class Rollout {
                 .filter(Reasons::hasFailed)
                 .map(task -> task.text("Status.Err"))
                 .findFirst()
+                .map(failure -> service.texts("Waits").stream()
+                                .findFirst()
+                                .map(wait -> wait + "; ")
+                                .orElse("")
+                        + failure)
                 .or(() -> service.texts("Waits").stream().findFirst())
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");

@@ -38,16 +38,17 @@ final class MemberProblems {
     private static Optional<Problem> lastingWait(Service service, Observation seen) {
         return BudgetWaits.at(seen.now().plus(seen.ahead()), service, seen.view()).stream()
                 .filter(wait -> isLasting(wait, service, seen))
-                .findFirst()
+                .min(Comparator.comparing(Wait::work))
                 .map(wait -> problem(wait, service, seen));
     }
 
-    /// Backups wait for each other by design; one that is overdue is its volume's problem.
+    /// Backups wait for each other by design; one that is overdue is its volume's problem. A drain gets no grace,
+    /// because its user is about to switch the node off.
     private static boolean isLasting(Wait wait, Service service, Observation seen) {
         return wait.awaited().isPassing()
                 ? wait.work() != Work.BACKUP
                         && seen.hasLasted(since(wait, service), START_GRACE.plus(DisruptionBudget.monitor(service)))
-                : seen.hasLasted(since(wait, service), GRACE);
+                : wait.work() == Work.DRAIN || seen.hasLasted(since(wait, service), GRACE);
     }
 
     private static Instant since(Wait wait, Service service) {
@@ -67,7 +68,8 @@ final class MemberProblems {
         Condition what = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
-                "bring that task back; " + otherwise);
+                (wait.work() == Work.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
+                        + otherwise);
         return Problem.of(
                         Problem.Subject.of(service),
                         what.withSubject("budget").withSince(seen.dated(since(wait, service))))

@@ -6,6 +6,7 @@ import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
+import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.schedule.Cron;
@@ -73,6 +74,9 @@ final class VolumeProblems {
         boolean isMember = isStuck
                 && VolumeClaims.users(volume.name(), seen.view()).stream()
                         .anyMatch(user -> user.spec().maxUnavailable().isPresent());
+        if (isMember && VolumeClaims.mounting(volume, seen.view()).stream().anyMatch(Task::isDesired)) {
+            return Optional.empty();
+        }
         String cure = isMember
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
