@@ -18,9 +18,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A service with a disruption budget under random commands and faults. [BudgetInvariant] checks each batch. At
 /// the end nothing may wait, and the members must be apart again.
@@ -46,6 +47,12 @@ class BudgetChaosTest {
                 .sum();
         assertThat(failures).isEmpty();
         assertThat(waits).as("steps in which the budget held work back").isGreaterThanOrEqualTo(last - first);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3210, 6794, 8771, 9214, 9233})
+    void aNodeThatChangedTwiceInOneTurnCanStillBeUpdated(long seed) {
+        new History(seed).run();
     }
 
     private static final class History {
@@ -119,10 +126,12 @@ class BudgetChaosTest {
         }
 
         private void insist(Supplier<Command> command) {
-            Stream<Response> responses =
-                    Stream.generate(() -> swarm.await(swarm.managers().getFirst(), command.get()));
-            assertThat(responses.limit(10).anyMatch(Response.Done.class::isInstance))
-                    .isTrue();
+            Response response = swarm.await(swarm.managers().getFirst(), command.get());
+            for (int attempt = 0; attempt < 10 && !(response instanceof Response.Done); attempt++) {
+                world.advance(Duration.ofSeconds(1));
+                response = swarm.await(swarm.managers().getFirst(), command.get());
+            }
+            assertThat(response).isInstanceOf(Response.Done.class);
         }
 
         private List<String> open() {

@@ -188,7 +188,9 @@ public record Node(
 
     @Override
     public Node stamped(Meta stamp) {
-        Optional<Long> since = specSince.or(() -> Optional.of(stamp.version().index()));
+        // A node that was read back from a draft has that draft's version, which is higher than the commit's.
+        long version = stamp.version().index();
+        Optional<Long> since = Optional.of(Math.min(specSince.orElse(version), version));
         return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed, since);
     }
 
