@@ -45,6 +45,7 @@ class StrangersFilesTest {
                         .map(caller -> caller.split("\\.", 2)[0])
                         .distinct())
                 .containsExactlyInAnyOrder(
+                        "AddressProbe", // the administrator's /etc/keepalived
                         "HostFeatures",
                         "ControlGroups",
                         "SecurityPlan", // the host's /dev and /sys

@@ -27,17 +27,6 @@ final class Handover {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /// The element ends by itself, should the daemon die.
-    private static final String TABLE = """
-            table %1$s %2$s {
-                set closed { typeof %1$s daddr; flags timeout; elements = { %3$s timeout 4s }; }
-                chain arriving {
-                    type filter hook prerouting priority -350;
-                    %1$s daddr @closed tcp flags & (syn | ack) == syn drop;
-                }
-            }
-            """;
-
     private final InetAddress address;
     private final String family;
     private final String table;
@@ -52,7 +41,16 @@ final class Handover {
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
             Set<InetSocketAddress> lasting = await(netfilter, clients(netfilter, _ -> true)::contains);
-            Programs.run("nft", TABLE.formatted(family, table, Cidr.shown(address)));
+            // The element ends by itself, should the daemon die.
+            Programs.run("nft", """
+                    table %1$s %2$s {
+                        set closed { typeof %1$s daddr; flags timeout; elements = { %3$s timeout 4s }; }
+                        chain arriving {
+                            type filter hook prerouting priority -350;
+                            %1$s daddr @closed tcp flags & (syn | ack) == syn drop;
+                        }
+                    }
+                    """.formatted(family, table, Cidr.shown(address)));
             var _ = await(netfilter, client -> !lasting.contains(client));
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "an address moves without waiting for its requests reason=" + failed.getMessage());
