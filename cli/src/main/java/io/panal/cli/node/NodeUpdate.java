@@ -53,7 +53,7 @@ final class NodeUpdate implements Subcommand.Action {
         }
         send(session.engine(), node);
         session.out().println(reference);
-        if (arguments.text("availability").equals("drain")) {
+        if (arguments.text("availability").equals("drain") && node.isTrue("HasMembers")) {
             var filters = Map.of("node", List.of(node.text("ID")), "desired-state", List.of("running"));
             session.out().flush();
             for (JsonObject task :

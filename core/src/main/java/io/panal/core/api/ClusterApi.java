@@ -79,7 +79,7 @@ public final class ClusterApi {
                                 "UnlockKey", SwarmCalls.cluster(ask).unlockKey().orElse("")));
             case SWARM_UPDATE -> SwarmCalls.update(ask);
             case NODE_LIST -> NodeCalls.list(ask);
-            case NODE_INSPECT -> Answered.json(200, ApiJson.node(Lookup.node(view, name), ask.standing()));
+            case NODE_INSPECT -> NodeCalls.inspect(ask, name);
             case NODE_UPDATE -> NodeCalls.update(ask, name);
             case NODE_REMOVE -> NodeCalls.remove(ask, name);
             case REBALANCE_BEGIN -> withoutResponse(new Command.RebalanceServices(RebalanceCalls.named(ask)));

@@ -24,6 +24,16 @@ final class NodeCalls {
                 .map(node -> ApiJson.node(node, ask.standing())));
     }
 
+    /// `HasMembers` tells a client that a drain may have to wait for a disruption budget.
+    static ApiResult inspect(Ask ask, String name) {
+        Node node = Lookup.node(ask.view(), name);
+        boolean hasMembers = ask.view().tasksOn(node.id()).stream()
+                .flatMap(task -> ask.view().services().find(task.serviceId()).stream())
+                .anyMatch(service -> service.spec().maxUnavailable().isPresent() && ask.sees(service));
+        var shown = ApiJson.node(node, ask.standing());
+        return ApiResult.Answered.json(200, hasMembers ? shown.put("HasMembers", true) : shown);
+    }
+
     private static void refuseOthers(Filters filters, String key, List<String> words) {
         for (String value : filters.all(key)) {
             if (!words.contains(value)) {
