@@ -46,7 +46,7 @@ public final class Custody {
             case VolumeOrder.Own ownership -> asOwner(ownership, order.epoch(), held);
             case VolumeOrder.Hold _ -> isOld && !held.isFrozen() ? Step.FREEZE : Step.NOTHING;
             case VolumeOrder.Release _ -> isOld ? Step.SET_ASIDE : Step.RELEASED;
-            case VolumeOrder.Receive _ -> Step.NOTHING;
+            case VolumeOrder.Receive _, VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> Step.NOTHING;
         };
     }
 

@@ -23,7 +23,13 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// Unique among a node's orders, which are sorted by it.
     public String key() {
-        return volume + (role instanceof Receive ? "+" : "");
+        return volume
+                + switch (role) {
+                    case Receive _ -> "+";
+                    case KeepStandby _ -> "=";
+                    case DeleteStandby(String standby) -> "-" + standby;
+                    case Own _, Hold _, Release _ -> "";
+                };
     }
 
     /// The node's part.
@@ -32,7 +38,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// The node is the owner.
     ///
-    /// @param arrival the transfer whose copy is the data; empty if the node creates it
+    /// @param arrival the transfer or the standby whose copy is the data; empty if the node creates it
     /// @param users the names of the services that mount the volume
     public record Own(
             Volume.State state,
@@ -40,7 +46,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
             List<String> users,
             Optional<Send> send,
             Optional<Backup> backup,
-            Optional<Check> check)
+            Optional<Check> check,
+            Optional<ServeStandby> standby)
             implements Role {
         public Own {
             users = List.copyOf(users);
@@ -51,6 +58,29 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     ///
     /// @param isLast whether nothing may use the volume any more
     public record Send(String transfer, Id<Node> to, boolean isLast) {}
+
+    /// Another node may fetch rounds of the volume. Volumes with the same standby are captured at one moment.
+    ///
+    /// @param round the number of the round for which the tasks may be paused; 0 while they must not be, because no
+    ///     round runs or a disruption budget forbids it. May change during a round
+    public record ServeStandby(String standby, Id<Node> to, long round) {}
+
+    /// The node keeps a standby copy, in the place of a transfer's copy with the same id. All orders with the same
+    /// standby have the same round and source, and a round changes all their copies or none.
+    ///
+    /// @param round the number of the round to make; 0 between rounds. Numbers grow, and the node never makes a
+    ///     round that is not above its last whole one
+    /// @param source empty between rounds
+    /// @param images the images of the volume's services, which the node needs at a take-over
+    public record KeepStandby(String standby, long round, Optional<FromNode> source, List<TaskImage> images)
+            implements Role {
+        public KeepStandby {
+            images = List.copyOf(images);
+        }
+    }
+
+    /// The node deletes a standby copy that will never be used.
+    public record DeleteStandby(String standby) implements Role {}
 
     /// A backup to make. Volumes with the same run are frozen together.
     ///

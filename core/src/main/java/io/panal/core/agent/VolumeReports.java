@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
 import io.panal.core.model.Volume;
 import io.panal.core.text.Printable;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 /// The node may be faulty or malicious: the leader takes a report only from the node that has the order for it.
 ///
 /// @param unclaimed the node's other named volumes
-public record VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
+/// @param freeBytes roughly the room that the node has for more volumes; empty if it does not say
+public record VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed, Optional<Long> freeBytes) {
     /// The most unclaimed volumes that a node reports.
     public static final int UNCLAIMED_MAX = 2000;
 
@@ -34,6 +36,10 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         }
         reports = List.copyOf(reports);
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
+    }
+
+    public VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
+        this(reports, unclaimed, Optional.empty());
     }
 
     /// @param epoch the epoch of the order that it answers
@@ -84,6 +90,29 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
             Objects.requireNonNull(progress, "a report of a copy needs its progress");
         }
     }
+
+    /// A round is on the standby's disk, and survives a power failure.
+    ///
+    /// @param capturedAfter the time from the round's start on this node to the moment that the copy shows, at most
+    /// @param pause how long the tasks were paused; zero if they were not
+    public record RoundDone(String standby, long round, Duration capturedAfter, Duration pause) implements News {
+        public RoundDone {
+            Objects.requireNonNull(capturedAfter, "a report of a round needs its moment");
+            Objects.requireNonNull(pause, "a report of a round needs its pause");
+        }
+    }
+
+    /// A round has failed, and the standby is as it was. The leader orders the next one.
+    ///
+    /// @param isFull whether the standby's node lacks room
+    public record RoundFailed(String standby, long round, String reason, boolean isFull) implements News {
+        public RoundFailed {
+            reason = reason.isBlank() ? "the node gave no reason" : cut(reason);
+        }
+    }
+
+    /// The node has no whole copy of this standby: not yet, or no longer.
+    public record NoStandby(String standby) implements News {}
 
     /// A backup is made, or has passed its check.
     ///

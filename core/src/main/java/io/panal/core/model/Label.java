@@ -27,6 +27,7 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.VolumeSettings.Method;
 import io.panal.core.model.VolumeSettings.Move;
+import io.panal.core.model.VolumeSettings.Takeover;
 import io.panal.core.model.VolumeSettings.Writers;
 import io.panal.core.schedule.Cron;
 import io.panal.core.setting.Setting;
@@ -100,6 +101,11 @@ public interface Label {
     Setting<Integer> MAX_UNAVAILABLE =
             label("max-unavailable", LIMIT.withExample("1"), DEPLOYER, SERVICE).visible();
 
+    /// A slot never has two tasks that act: a node that loses the leader ends the task before its successor starts.
+    /// Without a quorum of managers, [fenced](fence.md) tasks stop.
+    Setting<Boolean> FENCE =
+            label("fence", BOOLEAN, DEPLOYER, SERVICE).orElse("false").visible();
+
     /// The most tasks. Every service that scales needs this label.
     Setting<Long> SCALE_MAX = label("scale.max", COUNT, DEPLOYER, SERVICE).visible();
     /// The fewest tasks of a service that [scales by load](../guides/scale.md). With 0, the service sleeps while
@@ -134,6 +140,20 @@ public interface Label {
     Setting<Move> VOLUME_MOVE = label("volume.move", oneOf(Move.values()), DEPLOYER, VOLUME)
             .orElse("never")
             .visible();
+    /// Keeps a [standby copy](standby.md) on a second node, and renews it at this interval.
+    Setting<Duration> VOLUME_STANDBY =
+            label("volume.standby", DELAY.withExample("60s"), DEPLOYER, VOLUME).visible();
+    /// With `auto`, the standby [takes over](standby.md#take-over) by itself when the volume's node is lost. The
+    /// services that mount the volume are then fenced.
+    Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), DEPLOYER, VOLUME)
+            .orElse("manual")
+            .visible()
+            .needs(VOLUME_STANDBY);
+    /// The standby takes over by itself only if that loses at most the changes of this time. The default is five
+    /// intervals, and at least five minutes.
+    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", DELAY.withExample("5m"), DEPLOYER, VOLUME)
+            .visible()
+            .needs(VOLUME_TAKEOVER);
     /// A shell command that runs in the container before the last round of a move or of a backup by pause. For
     /// PostgreSQL, `psql -U postgres -c checkpoint` shortens the stop.
     Setting<String> VOLUME_FLUSH = label("volume.flush", COMMAND, DEPLOYER, VOLUME);

@@ -4,6 +4,7 @@ import io.panal.core.schedule.Cron;
 import io.panal.core.setting.LabelPlace;
 import io.panal.core.setting.Setting;
 import io.panal.core.setting.ValueType;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,12 @@ public record VolumeSettings(Settings settings) {
     public enum Move {
         NEVER,
         DRAIN
+    }
+
+    /// Who lets a standby take over.
+    public enum Takeover {
+        MANUAL,
+        AUTO
     }
 
     /// How many tasks may write to a volume at once.
@@ -71,6 +78,15 @@ public record VolumeSettings(Settings settings) {
 
     public boolean movesAtDrain() {
         return settings.value(Label.VOLUME_MOVE) == Move.DRAIN;
+    }
+
+    /// The time from the start of one round of its standby to that of the next; empty without a standby.
+    public Optional<Duration> standbyInterval() {
+        return settings.find(Label.VOLUME_STANDBY);
+    }
+
+    public boolean takesOverByItself() {
+        return standbyInterval().isPresent() && settings.value(Label.VOLUME_TAKEOVER) == Takeover.AUTO;
     }
 
     /// The name of the secret with restic's settings.

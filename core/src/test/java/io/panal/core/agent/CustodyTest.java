@@ -26,6 +26,7 @@ class CustodyTest {
                                 ? Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
                                 : Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         };
     }

@@ -349,7 +349,9 @@ public final class VolumeKeeper implements AutoCloseable {
                         copies.incoming(order.volume(), ownership.arrival()).equals(left);
                     case VolumeOrder.Receive receive ->
                         copies.incoming(order.volume(), receive.transfer()).equals(left);
-                    case VolumeOrder.Hold _, VolumeOrder.Release _ -> false;
+                    case VolumeOrder.KeepStandby keep ->
+                        copies.incoming(order.volume(), keep.standby()).equals(left);
+                    case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.DeleteStandby _ -> false;
                 });
     }
 
@@ -371,7 +373,10 @@ public final class VolumeKeeper implements AutoCloseable {
                         ownership.send().stream().map(_ -> "volume is in use - it is moving to another node");
                     case VolumeOrder.Hold _ ->
                         Stream.of("volume is in use - its new node has not confirmed its copy yet");
-                    case VolumeOrder.Release _, VolumeOrder.Receive _ -> Stream.<String>empty();
+                    case VolumeOrder.Release _,
+                            VolumeOrder.Receive _,
+                            VolumeOrder.KeepStandby _,
+                            VolumeOrder.DeleteStandby _ -> Stream.<String>empty();
                 })
                 .findFirst();
     }

@@ -72,7 +72,8 @@ final class VolumeOrders {
                         .map(move ->
                                 new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
                 volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
-                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))));
+                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))),
+                Optional.empty());
     }
 
     private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.Common common) {

@@ -100,7 +100,12 @@ public final class VolumeNews {
             case VolumeReports.Saved saved -> ended(volume, outcome(volume, saved, now));
             case VolumeReports.Failed(String run, String reason) ->
                 ended(volume, new Volume.Outcome(run, now, reason, ""));
-            case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
+            case VolumeReports.Released _,
+                    VolumeReports.Copied _,
+                    VolumeReports.Unordered _,
+                    VolumeReports.RoundDone _,
+                    VolumeReports.RoundFailed _,
+                    VolumeReports.NoStandby _ -> volume;
         };
     }
 
