@@ -122,7 +122,16 @@ final class SharedLog extends Log {
             open.add(proposal);
         }
         Duration disk = Duration.ofMillis(2).multipliedBy(by.machine().slowness());
-        world.afterWork(network.delay().plus(disk), () -> decide(proposal));
+        // Leases are renewed for ever, like heartbeats.
+        if (isRenewal(changes)) {
+            world.after(network.delay().plus(disk), () -> decide(proposal));
+        } else {
+            world.afterWork(network.delay().plus(disk), () -> decide(proposal));
+        }
+    }
+
+    private boolean isRenewal(Batch batch) {
+        return batch.changes().isEmpty() && !view().tasksFenced().isEmpty();
     }
 
     private void decide(Proposal proposal) {
@@ -152,7 +161,9 @@ final class SharedLog extends Log {
 
     private void commitAndStir(Batch changes) {
         commit(changes);
-        world.stir();
+        if (!isRenewal(changes)) {
+            world.stir();
+        }
     }
 
     /// Sends the followers their missing entries.

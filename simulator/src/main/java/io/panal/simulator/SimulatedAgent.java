@@ -6,10 +6,13 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.Upward;
+import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseRequest;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -33,6 +36,10 @@ final class SimulatedAgent {
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
     private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
     private Consumer<Membership.Orders> member = _ -> {};
+    /// What a hung agent does when it goes on.
+    private Optional<List<Runnable>> backlog = Optional.empty();
+
+    private boolean isRenewing;
     private long wakings;
     private Duration skew = Duration.ZERO;
 
@@ -42,7 +49,7 @@ final class SimulatedAgent {
             SimulatedNetwork network,
             SimulatedMachine machine,
             ImageBehaviour images,
-            VolumeInvariants invariants,
+            VolumeInvariants invariants, FenceInvariant fenced,
             Supplier<List<SimulatedManagerRole>> managers) {
         this.world = world;
         this.network = network;
@@ -54,7 +61,7 @@ final class SimulatedAgent {
                 machine,
                 invariants,
                 reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
-        this.containers = new SimulatedContainers(world, machine, images, volumes, this::hear);
+        this.containers = new SimulatedContainers(world, machine, images, volumes, fenced, event -> unlessHung(() -> hear(event)));
     }
 
     SimulatedMachine machine() {
@@ -90,10 +97,45 @@ final class SimulatedAgent {
 
     void die() {
         volumes.daemonEnded();
+        containers.fence().daemonEnded();
+        backlog = Optional.empty();
+        isRenewing = false;
         agent = new Agent();
         link.ifPresent(Link::cut);
         link = Optional.empty();
         isLooking = false;
+    }
+
+    /// The agent does nothing for a while, and then goes on with its old messages.
+    void hang(Duration time) {
+        if (backlog.isPresent() || !machine.isUp()) {
+            return;
+        }
+        List<Runnable> waiting = new ArrayList<>();
+        backlog = Optional.of(waiting);
+        int life = machine.life();
+        world.after(time, () -> {
+            if (machine.isInLife(life)) {
+                backlog = Optional.empty();
+                waiting.forEach(Runnable::run);
+            }
+        });
+    }
+
+    private void unlessHung(Runnable deed) {
+        backlog.ifPresentOrElse(waiting -> waiting.add(deed), deed);
+    }
+
+    private void requestLeases() {
+        Optional<LeaseRequest> request = containers.fence().leases().request(machine.uptime(), _ -> true);
+        request.ifPresent(asked -> link.ifPresent(open -> open.up(new Upward.OfLeases(asked))));
+        if (request.isPresent() && !isRenewing) {
+            isRenewing = true;
+            inThisLife(Fences.RENEWAL_INTERVAL, () -> {
+                isRenewing = false;
+                requestLeases();
+            });
+        }
     }
 
     private void look() {
@@ -140,12 +182,16 @@ final class SimulatedAgent {
         int life = machine.life();
         world.after(delay, () -> {
             if (machine.isInLife(life)) {
-                deed.run();
+                unlessHung(deed);
             }
         });
     }
 
     void told(Link by, Downward message) {
+        unlessHung(() -> read(by, message));
+    }
+
+    private void read(Link by, Downward message) {
         if (link.filter(by::equals).isEmpty()) {
             return;
         }
@@ -156,6 +202,7 @@ final class SimulatedAgent {
             }
             case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
             case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
+            case Downward.OfLeases(var grant) -> containers.fence().leases().granted(grant);
             case Downward.Released _,
                     Downward.Hosted _,
                     Downward.OfImages _,
@@ -166,6 +213,10 @@ final class SimulatedAgent {
 
     private void ordered(String session, Assignments assignments) {
         period = assignments.heartbeat();
+        if (containers.fence().leases().ordered(assignments.tasks(), machine.uptime()) || !isRenewing) {
+            containers.fence().watch();
+            requestLeases();
+        }
         volumes.ordered(assignments.volumes());
         hear(new AgentEvent.Ordered(session, assignments));
         assignments.membership().ifPresent(member);
@@ -191,10 +242,11 @@ final class SimulatedAgent {
     }
 
     void ended(Link which) {
+        unlessHung(() -> {
         if (link.filter(which::equals).isPresent()) {
             link = Optional.empty();
             look();
-        }
+        }});
     }
 
     private void hear(AgentEvent event) {

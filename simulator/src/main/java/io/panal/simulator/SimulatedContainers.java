@@ -33,6 +33,8 @@ final class SimulatedContainers {
     private final SimulatedMachine machine;
     private final ImageBehaviour images;
     private final SimulatedVolumes volumes;
+    private final FenceInvariant fenced;
+    private final SimulatedFence fence;
     private final Consumer<AgentEvent> told;
     private final Map<Id<Task>, Container> containers = new TreeMap<>();
     private final TreeSet<Id<Task>> started = new TreeSet<>();
@@ -72,12 +74,19 @@ final class SimulatedContainers {
             SimulatedMachine machine,
             ImageBehaviour images,
             SimulatedVolumes volumes,
+            FenceInvariant fenced,
             Consumer<AgentEvent> told) {
+        this.fenced = fenced;
+        this.fence = new SimulatedFence(world, machine, task -> exit(task, KILLED, Condition.LAPSED));
         this.world = world;
         this.machine = machine;
         this.images = images;
         this.volumes = volumes;
         this.told = told;
+    }
+
+    SimulatedFence fence() {
+        return fence;
     }
 
     /// What a new daemon finds.
@@ -108,6 +117,7 @@ final class SimulatedContainers {
 
     /// The machine loses its power.
     void losePower() {
+        running().forEach(fenced::ended);
         containers.keySet().forEach(volumes::ended);
         kernel = NetworkOrders.NONE;
         containers.replaceAll(
@@ -120,11 +130,17 @@ final class SimulatedContainers {
     }
 
     private void exit(Id<Task> task, int code) {
+        exit(task, code, Condition.EXITED);
+    }
+
+    private void exit(Id<Task> task, int code, Condition end) {
         Container container = containers.get(task);
         if (container != null && container.isRunning()) {
-            containers.put(task, container.in(Condition.EXITED, 0, code));
+            containers.put(task, container.in(end, 0, code));
             volumes.ended(task);
-            tell(new AgentEvent.Exited(task, code));
+            fenced.ended(task);
+            fence.leases().ended(task);
+            tell(end == Condition.LAPSED ? new AgentEvent.Lapsed(task) : new AgentEvent.Exited(task, code));
         }
     }
 
@@ -138,7 +154,7 @@ final class SimulatedContainers {
         switch (effect) {
             case AgentEffect.Prepare(Assignment order) -> work(world.between(50, 300), () -> prepare(order));
             case AgentEffect.Pull pull -> work(Duration.ofMillis(100), () -> pull(pull));
-            case AgentEffect.Start(Id<Task> task, String _) -> work(world.between(10, 60), () -> start(task));
+            case AgentEffect.Start(Id<Task> task, String _) -> work(world.between(10, 60), () -> startWithLease(task));
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
             case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _, boolean _) -> {
@@ -148,6 +164,7 @@ final class SimulatedContainers {
             case AgentEffect.Remove(Id<Task> task, String _) ->
                 work(world.between(5, 50), () -> {
                     containers.remove(task);
+fence.leases().removed(task);
                     tell(new AgentEvent.Removed(task));
                 });
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
@@ -215,6 +232,14 @@ final class SimulatedContainers {
         tell(new AgentEvent.Prepared(task, made.id(), made.ports()));
     }
 
+    private void startWithLease(Id<Task> task) {
+        switch (fence.leases().toStart(task, machine.uptime())) {
+            case GIVEN -> start(task);
+            case AWAITED -> work(Duration.ofMillis(200), () -> startWithLease(task));
+            case REFUSED -> tell(new AgentEvent.Lapsed(task));
+        }
+    }
+
     private void start(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {
@@ -230,6 +255,7 @@ final class SimulatedContainers {
             throw new InvariantViolation("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
         volumes.started(container.order());
+        fenced.started(container.order(), machine);
         pids++;
         Optional<ImageBehaviour.Fate.Checked> health = images.healthOf(container.image());
         containers.put(task, container.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));

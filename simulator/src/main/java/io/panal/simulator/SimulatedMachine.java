@@ -21,6 +21,9 @@ public final class SimulatedMachine {
     private final String address;
     private final Id<Node> id;
     private Duration skew = Duration.ZERO;
+    private Instant driftSince = World.BEGINNING;
+    private Duration uptimeThen = Duration.ZERO;
+    private int driftPerMille;
     private int life = 1;
     private boolean isUp = true;
     private boolean hasPower = true;
@@ -52,7 +55,20 @@ public final class SimulatedMachine {
 
     /// The time on its clock.
     Instant clock() {
-        return world.now().plus(skew);
+        return World.BEGINNING.plus(uptime()).plus(skew);
+    }
+
+    /// Its monotonic clock.
+    Duration uptime() {
+        Duration since = Duration.between(driftSince, world.now());
+        return uptimeThen.plus(since).plusNanos(since.toMillis() * 1000 * driftPerMille);
+    }
+
+    /// From now on its clocks run so much too fast, or too slowly if negative. A fence tolerates 50.
+    void drift(int perMille) {
+        uptimeThen = uptime();
+        driftSince = world.now();
+        driftPerMille = perMille;
     }
 
     NodeFacts.Validity certificate() {

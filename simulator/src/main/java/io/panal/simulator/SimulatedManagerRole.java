@@ -183,6 +183,8 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
+            case ManagerEffect.Grant(String session, var leases) ->
+                Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.down(new Downward.OfLeases(leases)));
             case ManagerEffect.Measured _, ManagerEffect.Counted _, ManagerEffect.SetAside _ -> {}
             case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
@@ -202,6 +204,7 @@ final class SimulatedManagerRole {
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
             case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
             case Upward.OfLoad(var report) -> hear(new ManagerEvent.LoadReported(node, session, report));
+            case Upward.OfLeases(var request) -> hear(new ManagerEvent.LeasesRequested(node, session, request));
             case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->
                 ask(

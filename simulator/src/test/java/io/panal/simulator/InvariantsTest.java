@@ -369,7 +369,7 @@ class InvariantsTest {
         Task web = task("web");
         SimulatedMachine host = swarm.machine("docker-swarm-worker-1").orElseThrow();
         var volumes = new SimulatedVolumes(world, swarm.network(), host, new VolumeInvariants(), _ -> {});
-        var containers = new SimulatedContainers(world, host, swarm.images(), volumes, _ -> {});
+        var containers = new SimulatedContainers(world, host, swarm.images(), volumes, swarm.fenceInvariant(), _ -> {});
         AgentEffect prepare = new AgentEffect.Prepare(assignment(web));
         AgentEffect start = new AgentEffect.Start(web.id(), "");
         containers.perform(prepare);

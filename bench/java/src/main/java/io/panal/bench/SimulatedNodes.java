@@ -155,7 +155,7 @@ public final class SimulatedNodes {
                     changes.tasks().gone().forEach(reported::remove);
                     obey(changes.tasks().put());
                 }
-                case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.Taken _, Downward.Surroundings _ -> {}
+                case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.OfLeases _, Downward.Taken _, Downward.Surroundings _ -> {}
             }
         }
 

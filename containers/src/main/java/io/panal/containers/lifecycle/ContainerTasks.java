@@ -13,9 +13,10 @@ import io.panal.containerd.tasks.PauseTaskRequest;
 import io.panal.containerd.tasks.ResumeTaskRequest;
 import io.panal.containerd.tasks.StartRequest;
 import io.panal.containerd.types.Mount;
+import io.panal.containers.fence.TaskFences;
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.Crun;
 import io.panal.containers.plan.Runtimes;
@@ -44,8 +45,10 @@ final class ContainerTasks {
     private final ContainersSettings settings;
     private final ContainerRecords records;
     private final StreamPump pump;
+private final TaskFences fences;
 
-    ContainerTasks(Containerd containerd, ContainersSettings settings, ContainerRecords records, StreamPump pump) {
+    ContainerTasks(Containerd containerd, ContainersSettings settings, ContainerRecords records, StreamPump pump, TaskFences fences) {
+this.fences = fences;
         this.containerd = containerd;
         this.settings = settings;
         this.records = records;
@@ -138,6 +141,7 @@ final class ContainerTasks {
     void start(TrackedContainer container, LifeRecord running) throws IOException {
         var request = StartRequest.newBuilder().setContainerId(container.id()).build();
         try {
+            fences.admit(container.plan());
             container.store(running);
             var _ = Containerd.call(() -> containerd.tasks().start(request));
         } catch (IOException failed) {

@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containerd.tasks.ListPidsRequest;
 import io.panal.containerd.tasks.ResizePtyRequest;
+import io.panal.containers.fence.TaskFences;
 import io.panal.containers.logs.Forwarders;
 import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.logs.LogQuery;
@@ -67,6 +68,7 @@ public final class Containers implements AutoCloseable {
     private final HealthChecks health;
     private final HostFeatures host;
     private final VolumeMounts volumes;
+private final TaskFences fences;
     private final ActionTimes times = new ActionTimes("changes", "commit", "create", "delete", "start");
     private final EventQueue teller = new EventQueue();
 
@@ -81,7 +83,8 @@ public final class Containers implements AutoCloseable {
         ControlGroups.makeRoom(host, settings.cgroup());
         this.pump = new StreamPump();
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
-        var tasks = new ContainerTasks(containerd, settings, records, pump);
+        this.fences = new TaskFences(settings, this::list);
+var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
         this.lifecycle = new Lifecycle(containerd, settings, records, tasks, volumes, tracked, this::tell);
         this.files = new RootFiles(containerd, settings);
         this.creation = new Creation(containerd, settings, host, records, lifecycle, pump, volumes);
@@ -92,6 +95,7 @@ public final class Containers implements AutoCloseable {
         agreement.recover(settings, records, creation, volumes);
         lifecycle.keptLogs.start();
         health.resume();
+fences.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
         var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);
         Thread.ofVirtual().name("containers-rehearsal").start(rehearsal::run);
@@ -151,6 +155,10 @@ public final class Containers implements AutoCloseable {
     /// For the one thread that checks this host.
     public RuntimeWatch runtimeWatch() {
         return new RuntimeWatch(containerd, tracked);
+    }
+
+    public TaskFences fences() {
+        return fences;
     }
 
     public KeptLogs keptLogs() {
@@ -581,6 +589,7 @@ public final class Containers implements AutoCloseable {
         feed.close();
         tracked.all().forEach(container -> container.life.close());
         health.close();
+fences.close();
         pump.close();
         lifecycle.keptLogs.close();
         lifecycle.forwarders.close();

@@ -2,6 +2,7 @@ package io.panal.core.agent;
 
 import io.panal.core.Actor;
 import io.panal.core.SteadyTime;
+import io.panal.core.fence.Fences;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
@@ -89,6 +90,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                     local(id).status().ifPresent(status -> news.add(id, status));
                 }
             }
+            case AgentEvent.Lapsed(Id<Task> id) -> lapse(id, now);
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
         }
@@ -121,6 +123,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             LocalTask task = LocalTask.found(each);
             if (each.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
                 task = task.told(now, TaskState.SHUTDOWN, "its host went down", "", each.exitCode());
+            } else if (each.condition() == AgentEvent.FoundTask.Condition.LAPSED) {
+                task = task.told(Fences.lapsed(now), each.exitCode());
             } else if (task.phase() == LocalTask.Phase.ENDED) {
                 task = ended(
                         task, each.exitCode(), each.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
@@ -192,6 +196,16 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         LocalTask task = local(id);
         if (task.phase() != LocalTask.Phase.REMOVING && tasks.containsKey(id)) {
             update(id, ended(task, exitCode, outOfMemory, now), now);
+        }
+    }
+
+    private void lapse(Id<Task> id, Instant now) {
+        LocalTask task = local(id);
+        if (task.hasProcess()) {
+            LocalTask over = task.in(LocalTask.Phase.ENDED, task.containerId(), 0);
+            // A task that was stopped while it waited for its first lease has lost nothing.
+            boolean isWithdrawn = task.phase() == LocalTask.Phase.STARTING && !isDesired(task);
+            update(id, isWithdrawn ? over : over.told(Fences.lapsed(now), KILLED), now);
         }
     }
 

@@ -78,6 +78,9 @@ public sealed interface AgentEvent {
         }
     }
 
+    /// Its fence has ended the task, or has not let it start. Replaces `Exited` or `Failed`.
+    record Lapsed(Id<Task> task) implements AgentEvent {}
+
     /// Nothing of the task is left on the host.
     record Removed(Id<Task> task) implements AgentEvent {}
 
@@ -111,7 +114,9 @@ public sealed interface AgentEvent {
             /// It has ended after the kernel killed one of its processes.
             OUT_OF_MEMORY,
             /// A shutdown or a loss of power has ended it, so its exit code says nothing about its work.
-            ENDED_WITH_HOST
+            ENDED_WITH_HOST,
+            /// Its fence has ended it.
+            LAPSED
         }
     }
 }

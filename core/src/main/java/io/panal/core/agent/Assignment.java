@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 /// @param managerDigest the image's digest, as in [io.panal.core.model.Revision]
 /// @param volumes the pinned volumes that it mounts; the same orders give them to the node
 /// @param pull the images that the node pulls for its successor
+/// @param fence the number of its fence; 0 if it needs no lease
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -46,7 +47,8 @@ public record Assignment(
         String registryAuth,
         String managerDigest,
         List<Claim> volumes,
-        Optional<Pull> pull) {
+        Optional<Pull> pull,
+@JsonInclude(JsonInclude.Include.NON_DEFAULT) long fence) {
 
     /// @param id differs for each update
     public record Pull(String id, List<TaskImage> images) {
@@ -89,7 +91,7 @@ public record Assignment(
                 registryAuth,
                 "",
                 List.of(),
-                Optional.empty());
+                Optional.empty(), 0);
     }
 
     /// The same task with these published ports of the node.
@@ -129,7 +131,7 @@ public record Assignment(
                 registryAuth,
                 managerDigest,
                 volumes,
-                pull);
+                pull, fence);
     }
 
     /// The task as its name and its placeholders see it.

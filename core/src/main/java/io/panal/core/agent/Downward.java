@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.fence.LeaseGrant;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -32,6 +33,9 @@ public sealed interface Downward {
 
     /// A message about images that nodes fetch from each other.
     record OfImages(LeaderWord word) implements Downward {}
+
+    /// The response to [Upward.OfLeases].
+    record OfLeases(LeaseGrant grant) implements Downward {}
 
     /// The log contains the node's [Upward.Parting] or [Upward.Farewell].
     record Released() implements Downward {}

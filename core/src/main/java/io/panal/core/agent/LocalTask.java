@@ -61,7 +61,7 @@ record LocalTask(
             case WARMING -> Phase.WARMING;
             case RUNNING -> Phase.RUNNING;
             case UNHEALTHY -> Phase.UNHEALTHY;
-            case EXITED, OUT_OF_MEMORY, ENDED_WITH_HOST -> Phase.ENDED;
+            case EXITED, OUT_OF_MEMORY, ENDED_WITH_HOST, LAPSED -> Phase.ENDED;
         };
         return new LocalTask(
                 Optional.empty(),

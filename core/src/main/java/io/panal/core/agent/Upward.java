@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.fence.LeaseRequest;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -113,6 +114,13 @@ public sealed interface Upward {
     record OfLoad(LoadReport report) implements Upward {
         public OfLoad {
             Objects.requireNonNull(report, "a message about load needs a report");
+        }
+    }
+
+    /// Comes regularly while the node has fenced tasks, which a leader of 0.2.0 never orders.
+    record OfLeases(LeaseRequest request) implements Upward {
+        public OfLeases {
+            Objects.requireNonNull(request, "a message about leases needs a request");
         }
     }
 

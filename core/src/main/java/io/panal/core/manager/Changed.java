@@ -176,6 +176,7 @@ final class Changed {
         private static boolean hasSameOrder(Task previous, Task next, View view) {
             return previous.isAssigned()
                     && previous.desiredState() == next.desiredState()
+                    && previous.fence().equals(next.fence())
                     && next.isLive()
                     && previous.networksAttachments().equals(next.networksAttachments())
                     && view.revisionOf(next).extensions().isEmpty();

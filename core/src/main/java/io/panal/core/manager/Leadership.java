@@ -176,6 +176,7 @@ final class Leadership {
         } else {
             dispatcher.forgetTaken();
             batchChanges = Math.min(limits.batchChanges(), batchChanges * 2);
+            effects.addAll(dispatcher.leases().confirmed());
             follow(done.get().changes(), event.view());
         }
         for (Id<Service> service : quarantined.keySet()) {
@@ -218,6 +219,12 @@ final class Leadership {
                 traffic.reported(report, view, time(now));
                 errorGate.reported(event.node(), report, view, time(now)).forEach(agenda::wake);
             });
+        }
+    }
+
+    void requested(ManagerEvent.LeasesRequested event) {
+        if (dispatcher.isCurrent(event.node(), event.session())) {
+            dispatcher.leases().requested(event, view);
         }
     }
 
@@ -304,6 +311,7 @@ final class Leadership {
                     || postponed
                     || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || verdicts.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
+                    || dispatcher.leases().wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
                 turn(now, effects);
@@ -338,7 +346,7 @@ final class Leadership {
             return;
         }
         postponed = turn.isPostponed();
-        if (turn.draft().isEmpty()) {
+        if (turn.draft().isEmpty() && !dispatcher.leases().needsCommit()) {
             dispatcher.forgetTaken();
             reply(responses, effects);
         } else {
@@ -412,6 +420,7 @@ final class Leadership {
             times.add(volumes.wakeAt());
             verdicts.wakeAt(view).ifPresent(times::add);
             scaler.wakeAt(view).ifPresent(times::add);
+            dispatcher.leases().wakeAt(view).ifPresent(times::add);
             times.add(dispatcher.overdueAt(view));
         }
         return times.stream().min(Instant::compareTo).map(time::clockAt);

@@ -87,6 +87,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case ManagerEvent.VolumesReported reported ->
                 leadership.ifPresent(term -> term.dispatcher().reported(reported));
             case ManagerEvent.LoadReported reported -> leadership.ifPresent(term -> term.reported(reported, now));
+            case ManagerEvent.LeasesRequested requested -> leadership.ifPresent(term -> term.requested(requested));
             case Connected(Id<Node> node, String session, long generation) ->
                 leadership.ifPresent(term -> term.connected(node, session, generation, now));
             case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(term -> term.answered(ago));

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.agent.Assignments;
+import io.panal.core.fence.LeaseGrant;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.scaler.LoadHistory;
 import io.panal.core.manager.turn.Quarantine;
@@ -23,6 +24,9 @@ public sealed interface ManagerEffect {
 
     /// Send a node all its orders.
     record Assign(Id<Node> node, String session, Assignments assignments) implements ManagerEffect {}
+
+    /// Send a node the leases of its fenced tasks.
+    record Grant(String session, LeaseGrant leases) implements ManagerEffect {}
 
     /// End the session of a node that is unknown, removed or silent.
     record EndSession(Id<Node> node, String session, String reason) implements ManagerEffect {}

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import io.panal.core.agent.LoadReport;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.VolumeReports;
+import io.panal.core.fence.LeaseRequest;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
@@ -71,6 +72,8 @@ public sealed interface ManagerEvent {
             reports = List.copyOf(reports);
         }
     }
+
+    record LeasesRequested(Id<Node> node, String session, LeaseRequest request) implements FromNode {}
 
     record LoadReported(Id<Node> node, String session, LoadReport report) implements FromNode {}
 

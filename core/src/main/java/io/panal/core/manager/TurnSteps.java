@@ -6,6 +6,7 @@ import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.NetworkKeys;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Dependencies;
+import io.panal.core.manager.orchestrator.FencedSlots;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Services;
 import io.panal.core.manager.orchestrator.Verdicts;
@@ -104,10 +105,12 @@ final class TurnSteps {
         allocator.departed();
         NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, agenda::askAgain));
         held.addAll(Dependencies.hold(turn));
+        List<Task> fenced = FencedSlots.hold(turn, held);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
         Scheduler.reconcile(turn, held, dispatcher.unclaimed());
         turn.worksForAll();
+        FencedSlots.fenceAssigned(fenced, turn);
         if (turn.isPostponed()) {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));

@@ -55,6 +55,15 @@ public record ServiceSpec(
         return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
     }
 
+    /// Whether a slot never has two tasks that act: by its label, or because a volume's standby takes over by itself.
+    public boolean isFenced() {
+        return settings().value(Label.FENCE)
+                || mounts().stream()
+                        .map(ContainerSpec.Mount::volumeLabels)
+                        .anyMatch(ofVolume -> ofVolume.containsKey(Label.VOLUME_TAKEOVER.key())
+                                && VolumeSettings.of(ofVolume).takesOverByItself());
+    }
+
     /// The disruption budget; a job has none.
     public Optional<Integer> maxUnavailable() {
         return mode instanceof Mode.Replicated || mode instanceof Mode.Global

@@ -38,19 +38,29 @@ public record Task(
     ///     it
     /// @param restarts when earlier tasks of the same revision ended, if the restart policy limits the attempts
     /// @param crashes how many tasks of the same revision in a row ended before this one, each without a stable run
+    /// @param fence present if it may only run with a lease
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Pace(
             Optional<Instant> startAfter,
             Optional<Instant> runningSince,
             List<Instant> restarts,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes) {
-        public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of(), 0);
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes, Optional<Fence> fence) {
+        public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
         /// A task that has run for this long ends its slot's crash loop.
         public static final Duration STABLE_RUN = Duration.ofMinutes(1);
 
         public Pace {
             restarts = List.copyOf(restarts);
+        }
+    }
+
+    /// @param service the name of its service, which may be removed and created again while the task still acts
+    /// @param number above that of each earlier fence of the task, so that a late message confirms no later fence
+    /// @param isEnforced whether its node is known to end it with its lease
+    public record Fence(String service, long number, boolean isEnforced) {
+        public Fence enforced() {
+            return new Fence(service, number, true);
         }
     }
 
@@ -91,7 +101,7 @@ public record Task(
     }
 
     public Task startingAfter(Instant when) {
-        var delayed = new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes());
+        var delayed = new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes(), pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, delayed, status, networksAttachments);
     }
 
@@ -102,8 +112,22 @@ public record Task(
 
     /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
     public Task restartedAt(List<Instant> times, int crashes) {
-        var next = new Pace(pace.startAfter(), pace.runningSince(), times, crashes);
+        var next = new Pace(pace.startAfter(), pace.runningSince(), times, crashes, pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
+    }
+
+    public Task withFence(Optional<Fence> fence) {
+        var next = new Pace(pace.startAfter(), pace.runningSince(), pace.restarts(), pace.crashes(), fence);
+        return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
+    }
+
+    public Optional<Fence> fence() {
+        return pace.fence();
+    }
+
+    /// Whether its node is known to end it with its lease. The leader must not give it up earlier.
+    public boolean isLeased() {
+        return pace.fence().isPresent() && pace.fence().get().isEnforced();
     }
 
     /// Shows why the task has no node or address yet. Its state stays the same.
@@ -141,7 +165,7 @@ public record Task(
         boolean begins =
                 news.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
         Pace next = begins
-                ? new Pace(pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes())
+                ? new Pace(pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
                 : pace;
         return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);
     }

@@ -37,6 +37,10 @@ public record TaskStatus(
         OUT_OF_MEMORY,
         /// Neither its node nor a registry gives its image.
         IMAGE_UNAVAILABLE,
+        /// The previous task of its fenced slot may still act.
+        SLOT_FENCED,
+        /// Its fence has ended it.
+        LEASE_ENDED,
         OTHER;
 
         /// Classifies an error that arrives without a kind: through the Engine API, or from release 0.2.0.

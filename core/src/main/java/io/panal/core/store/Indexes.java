@@ -60,6 +60,7 @@ final class Indexes {
     static final String WAITING = "waiting";
     static final String EVERYWHERE = "everywhere";
     static final String SCALING = "scaling";
+    static final String FENCED = "fenced";
     static final String INGRESS = "ingress";
     static final String MANAGER = "manager";
     static final String WITH_LOG = "with log";
@@ -213,7 +214,19 @@ final class Indexes {
     }
 
     private static List<String> standing(Task task) {
+        if (task.fence().isPresent() && !task.isEnded()) {
+            String service = task.fence().get().service();
+            return List.of(FENCED, fenced(service), fenced(service, task));
+        }
         return isWaiting(task) && !isUnaddressed(task) && !isUnplaced(task) ? List.of(WAITING) : List.of();
+    }
+
+    static String fenced(String service) {
+        return FENCED + " " + service;
+    }
+
+    static String fenced(String service, Task task) {
+        return fenced(service) + " " + task.origin().slot() + " " + boundTo(task);
     }
 
     private static List<String> revisionIf(boolean isListed, Task task) {
@@ -295,6 +308,11 @@ final class Indexes {
     }
 
     private static List<String> standing(Service service) {
+        List<String> ofMode = standingByMode(service);
+        return service.spec().isFenced() ? Stream.concat(ofMode.stream(), Stream.of(FENCED)).toList() : ofMode;
+    }
+
+    private static List<String> standingByMode(Service service) {
         return switch (service.spec().mode()) {
             case Mode.Global _, Mode.GlobalJob _ -> List.of(EVERYWHERE);
             case Mode.Replicated mode ->

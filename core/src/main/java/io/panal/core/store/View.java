@@ -366,6 +366,25 @@ public final class View {
         return services().under(Indexes.BY_STANDING, Indexes.EVERYWHERE);
     }
 
+    public Collection<Service> servicesFenced() {
+        return services().under(Indexes.BY_STANDING, Indexes.FENCED);
+    }
+
+    /// The tasks that have a fence and have not ended.
+    public Collection<Task> tasksFenced() {
+        return tasks().under(Indexes.BY_STANDING, Indexes.FENCED);
+    }
+
+    /// Those among them whose service has or had this name.
+    public Collection<Task> tasksFencedAs(String service) {
+        return tasks().under(Indexes.BY_STANDING, Indexes.fenced(service));
+    }
+
+    /// Those among these that have the same slot as a task.
+    public Collection<Task> tasksFencedAs(String service, Task task) {
+        return tasks().under(Indexes.BY_STANDING, Indexes.fenced(service, task));
+    }
+
     /// The services that scale by load, and are awake.
     public Collection<Service> servicesScaling() {
         return services().under(Indexes.BY_STANDING, Indexes.SCALING);

@@ -2,13 +2,16 @@ package io.panal.core.manager;
 
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Assignments;
+import io.panal.core.agent.NodeLeases;
 import io.panal.core.agent.Report;
+import io.panal.core.fence.LeaseRequest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +104,12 @@ final class FakeNode {
         return tasks.entrySet().stream()
                 .map(entry -> new Report(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    Optional<LeaseRequest> leaseRequest() {
+        var leases = new NodeLeases();
+        told.ifPresent(orders -> leases.ordered(orders.tasks(), Duration.ZERO));
+        return leases.request(Duration.ZERO, _ -> true);
     }
 
     void crashTask(Id<Task> task, Instant now) {

@@ -5,6 +5,7 @@ import io.panal.kernel.netlink.NetlinkMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class Nftables {
     private static final int CREATE = 0x400;
     private static final int APPEND = 0x800;
     private static final int MAP = 8;
+    private static final int TIMEOUT = 16;
     private static final int TYPE_VERDICT = 0xffffff00;
     private static final int GOTO = -4;
     private static final int ELEMENTS_PER_MESSAGE = 500;
@@ -104,6 +106,7 @@ public final class Nftables {
         ADDRESS6(8, 16),
         MAC(9, 6),
         INTERFACE(41, 16),
+        FAMILY(2, 1),
         PROTOCOL(12, 1),
         PORT(13, 2),
         NUMBER(4, 4);
@@ -243,6 +246,21 @@ public final class Nftables {
     public Nftables set(String name, Type... key) {
         newSet(name, List.of(key));
         return this;
+    }
+
+    /// Adds a set whose elements the kernel removes when their time is over.
+    public Nftables expiringSet(String name, Type key) {
+        newSet(name, List.of(key)).big32(3, TIMEOUT);
+        return this;
+    }
+
+    /// Replaces all elements of an [#expiringSet]. Adding an element again would not renew it in every kernel.
+    public Nftables refill(String set, List<Element> elements, Duration life) {
+        message("empty " + set, DELETE_ELEMENT, 0).text(1, table).text(2, set);
+        // A time-out of zero means for ever, and the kernel rounds down to its ticks.
+        return life.toMillis() < 20
+                ? this
+                : elements(set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
     }
 
     /// Adds a set of interface names. `nft` lists them as empty unless the user data say that they are in

@@ -368,6 +368,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
             case Upward.OfLoad(LoadReport report) ->
                 pass(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
+            case Upward.OfLeases(var request) ->
+                pass(from, new ManagerEvent.LeasesRequested(node, session.session(), request), bytes);
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
             case Upward.Hosts hosts
@@ -633,12 +635,11 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
                 }
             }
-            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) -> {
-                SessionOrders recipient = sessions.get(session);
-                if (recipient != null) {
-                    recipient.node().close(reason);
-                }
-            }
+            case ManagerEffect.Grant(String session, var leases) ->
+                Optional.ofNullable(sessions.get(session))
+                        .ifPresent(to -> to.node().send(Codec.BINARY.write(new Downward.OfLeases(leases))));
+            case ManagerEffect.EndSession(Id<Node> _, String session, String reason) ->
+                Optional.ofNullable(sessions.get(session)).ifPresent(to -> to.node().close(reason));
             case ManagerEffect.Survived(var fault) ->
                 nodeLog.log(
                         ERROR,

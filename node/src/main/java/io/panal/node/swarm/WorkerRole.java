@@ -124,6 +124,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         images.swarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
         work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
         work.load().start(report -> outgoing.add(new Upward.OfLoad(report)));
+        work.fences().sendRequestsTo(request -> outgoing.add(new Upward.OfLeases(request)));
         var _ = loop.start();
         sender.start();
         contact.seek();
@@ -213,6 +214,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             case Downward.Hosted hosted -> attachments.answered(hosted);
             case Downward.OfImages(LeaderWord word) -> images.received(word);
             case Downward.Surroundings around -> health.surroundingsChanged(around);
+            case Downward.OfLeases(var grant) -> work.fences().granted(grant);
             case Downward.Taken taken -> contact.refused(taken);
             case Downward.Released _ -> released.countDown();
         }
@@ -226,6 +228,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
 
         attachments.ordered(assignments.network());
         work.volumes().ordered(assignments.volumes());
+        work.fences().ordered(assignments.tasks());
         work.load().ordered(assignments);
         work.keptLogs().limit(assignments.logs());
         try {

@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
+import io.panal.containers.fence.TaskFences;
 import io.panal.containers.images.EarlyPulls;
 import io.panal.containers.images.ImageSource;
 import io.panal.containers.lifecycle.ContainerEvent;
@@ -116,6 +117,10 @@ public final class TaskWork implements AutoCloseable {
         return load;
     }
 
+    public TaskFences fences() {
+        return containers.fences();
+    }
+
     public KeptLogs keptLogs() {
         return containers.keptLogs();
     }
@@ -170,13 +175,14 @@ public final class TaskWork implements AutoCloseable {
                 }
             }
         }
+        containers.fences().ordered(List.of());
         containers.keptLogs().clear();
         if (refused.isPresent()) {
             throw refused.get();
         }
     }
 
-    private static AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
+    private AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
         Id<Task> task = owner.task();
         List<PortConfig> ports = owner.ports();
         return switch (container.state()) {
@@ -185,11 +191,14 @@ public final class TaskWork implements AutoCloseable {
             case ContainerState.Running running ->
                 new AgentEvent.FoundTask(task, container.id(), condition(container), running.pid(), 0, ports);
             case ContainerState.Exited exited ->
-                new AgentEvent.FoundTask(task, container.id(), condition(exited), 0, exited.code(), ports);
+                new AgentEvent.FoundTask(task, container.id(), condition(task, exited), 0, exited.code(), ports);
         };
     }
 
-    private static AgentEvent.FoundTask.Condition condition(ContainerState.Exited exited) {
+    private AgentEvent.FoundTask.Condition condition(Id<Task> task, ContainerState.Exited exited) {
+        if (exited.code() != 0 && fences().hasLapsed(task)) {
+            return AgentEvent.FoundTask.Condition.LAPSED;
+        }
         if (exited.withHost()) {
             return AgentEvent.FoundTask.Condition.ENDED_WITH_HOST;
         }
@@ -370,6 +379,7 @@ public final class TaskWork implements AutoCloseable {
 
     private void start(Id<Task> task, String container) {
         try {
+            fences().await(task);
             hooks.beforeStart(container);
             runtime.enterFirst();
             try {
@@ -381,7 +391,8 @@ public final class TaskWork implements AutoCloseable {
             started(task, container);
         } catch (IOException refused) {
             releaseResources(task);
-            agent.accept(new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage()));
+            var failed = new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage());
+agent.accept(fences().explained(task, failed));
             kill(task, container);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -516,7 +527,7 @@ public final class TaskWork implements AutoCloseable {
 
     private void exited(Id<Task> task, int code, boolean outOfMemory) {
         releaseResources(task);
-        agent.accept(new AgentEvent.Exited(task, code, outOfMemory));
+        agent.accept(fences().explained(task, new AgentEvent.Exited(task, code, outOfMemory)));
     }
 
     private void remove(Id<Task> task, String container) {
@@ -527,6 +538,7 @@ public final class TaskWork implements AutoCloseable {
                 volumes.beforeRemoval(container);
                 containers.removeWithVolumes(container, true);
             }
+            fences().removed(task);
             network.detach(task.value());
             files.remove(task);
             agent.accept(new AgentEvent.Removed(task));
@@ -556,6 +568,7 @@ public final class TaskWork implements AutoCloseable {
 
     /// Releases the task's network attachments and files.
     private void releaseResources(Id<Task> task) {
+        fences().ended(task);
         try {
             network.detach(task.value());
             files.remove(task);

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
+import io.panal.core.fence.Fences;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
@@ -19,6 +20,7 @@ public final class MixedReleases {
     public static Optional<Response> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
+                .or(() -> spec(command).filter(ServiceSpec::isFenced).map(_ -> Fences.RELEASE))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()

@@ -143,9 +143,9 @@ final class NodeControl {
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Responses.precondition("node %s is not down and can't be removed".formatted(node.id()));
         }
-        // Their services end the tasks for which this turn has no room.
+        // Their services end the tasks for which this turn has no room. A fenced task ends with its lease.
         for (Task task : turn.view().tasksOn(node.id())) {
-            if (!task.isEnded() && !turn.isFull()) {
+            if (!task.isEnded() && !task.isLeased() && !turn.isFull()) {
                 turn.put(task.orphaned(turn.now()));
             }
         }

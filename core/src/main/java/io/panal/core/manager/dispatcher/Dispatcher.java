@@ -64,6 +64,7 @@ public final class Dispatcher {
     private final NavigableSet<Id<Node>> quiet = new TreeSet<>();
 
     private final Inbox inbox = new Inbox();
+    private final LeaseGrants leases = new LeaseGrants();
     private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
     private final List<ManagerEffect> partings = new ArrayList<>();
     private final Quarantine quarantine = new Quarantine();
@@ -103,6 +104,7 @@ public final class Dispatcher {
         lastArrival = lastArrival.plus(by);
         lastHeard.replaceAll((_, heard) -> heard.plus(by));
         sessions.values().forEach(session -> session.leapt(by));
+        leases.leapt(by);
         jumps = all;
         calmUntil = Instant.EPOCH;
     }
@@ -206,6 +208,10 @@ public final class Dispatcher {
         return unclaimed;
     }
 
+    public LeaseGrants leases() {
+        return leases;
+    }
+
     public Quarantine quarantine() {
         return quarantine;
     }
@@ -247,6 +253,7 @@ public final class Dispatcher {
         turn.hearsOnly(node -> sessions.containsKey(node) && !quiet.contains(node));
         inbox.reconcile(turn);
         turn.worksForAll();
+        leases.reconcile(turn);
         if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {
             lastHeard
                     .keySet()
@@ -358,12 +365,16 @@ public final class Dispatcher {
             return;
         }
         for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
-            if (!task.isEnded() && task.isAssigned() && turn.draft().size() < most) {
+            if (mayBeOrphaned(task) && turn.draft().size() < most) {
                 turn.put(task.seen(TaskStatus.of(
                         turn.now(), TaskState.ORPHANED, "task belonged to a node that was down too long")));
             }
         }
         GuestControl.leave(node.id(), turn);
+    }
+
+    private static boolean mayBeOrphaned(Task task) {
+        return task.isAssigned() && !task.isEnded() && !task.isLeased();
     }
 
     /// When the next node may be overdue or orphaned, or when to call [#watch] again.
@@ -380,7 +391,7 @@ public final class Dispatcher {
             boolean isDown = node.status().state() == Node.State.DOWN;
             boolean isEmpty = isDown
                     && view.guestsOn(node.id()).isEmpty()
-                    && view.tasksOn(node.id()).stream().noneMatch(task -> task.isAssigned() && !task.isEnded());
+                    && view.tasksOn(node.id()).stream().noneMatch(Dispatcher::mayBeOrphaned);
             if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
                 first = earlier(first, shutDownAt(node, grace));
             } else if (!isEmpty) {

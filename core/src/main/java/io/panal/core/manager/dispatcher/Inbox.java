@@ -217,7 +217,7 @@ final class Inbox {
 
     /// A wanted task is shut down only with its host. If it may not be repeated, its work has failed; otherwise a
     /// global service or job would take its node for one without a task.
-    private static TaskStatus failedIfFinal(TaskStatus news, Task task, View view) {
+    static TaskStatus failedIfFinal(TaskStatus news, Task task, View view) {
         boolean isFinal = news.state() == TaskState.SHUTDOWN
                 && task.isDesired()
                 && view.revisionOf(task)
@@ -230,8 +230,8 @@ final class Inbox {
                         news.timestamp(),
                         TaskState.FAILED,
                         "started",
-                        news.message(),
-                        Optional.of(TaskStatus.Reason.OTHER),
+                        news.err().isEmpty() ? news.message() : news.err(),
+                        news.reason().or(() -> Optional.of(TaskStatus.Reason.OTHER)),
                         news.containerStatus(),
                         news.portStatus(),
                         news.pull())

@@ -133,7 +133,8 @@ final class Orders {
                 revision.registryAuth(),
                 revision.managerDigest(),
                 claims(task, view),
-                service.flatMap(known -> Pulls.requested(task, known, view)));
+                service.flatMap(known -> Pulls.requested(task, known, view)),
+task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 
     private static List<Assignment.Claim> claims(Task task, View view) {

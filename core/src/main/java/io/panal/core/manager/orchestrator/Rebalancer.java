@@ -329,7 +329,7 @@ public final class Rebalancer {
     private void attend(Slot slot) {
         Task fresh = slot.desired().getLast();
         boolean isRefused = fresh.status().state() == TaskState.PENDING
-                && !fresh.status().err().isEmpty();
+                && (!fresh.status().err().isEmpty() || service.spec().isFenced());
         if ((isRefused || fresh.status().state() == TaskState.RUNNING) && plan.hasRoom()) {
             keepOne(slot);
         }

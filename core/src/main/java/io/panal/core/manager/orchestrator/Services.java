@@ -85,6 +85,7 @@ public final class Services {
 
     private void reconciled() {
         step((_, _) -> again(orphaned(tasks, turn)));
+        step((service, _) -> again(FencedSlots.reconcile(service, tasks, turn)));
         step((service, _) -> Schedules.reconcile(service, turn));
         step((service, present) -> {
             var budget = DisruptionBudget.of(service, turn);
@@ -109,6 +110,7 @@ public final class Services {
         Table<Node> nodes = turn.view().nodes();
         for (Task task : tasks) {
             if (!task.isEnded()
+                    && !task.isLeased()
                     && task.nodeId().filter(node -> nodes.find(node).isEmpty()).isPresent()
                     && plan.hasRoom()) {
                 plan.put(task.orphaned(turn.now()));

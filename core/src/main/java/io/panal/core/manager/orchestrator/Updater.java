@@ -93,9 +93,10 @@ final class Updater {
         };
     }
 
-    /// A volume or a port of the host may overrule the order start-first.
+    /// A fence, a volume or a port of the host may overrule the order start-first.
     static boolean mayStopFirst(Task old, Service service, View view) {
         return configuration(service, stage(service), view).order() != Order.START_FIRST
+                || service.spec().isFenced()
                 || !service.spec().hostPorts().isEmpty()
                 || VolumeClaims.desired(old, view).stream().anyMatch(VolumeUse::isExclusive);
     }
@@ -166,7 +167,7 @@ final class Updater {
     /// same port there.
     private void makeRoom(Slot slot) {
         // The service was scaled down during a start-first update.
-        if (slot.desired().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
+        if (slot.desired().stream().allMatch(this::mustBeAlone) && plan.hasRoom()) {
             slot.desired().stream().filter(outdated::is).forEach(this::stop);
         }
         Optional<Task> refused = slot.desired().stream()
@@ -197,9 +198,10 @@ final class Updater {
                 && progress.slot().desired().stream().noneMatch(budget::protects);
     }
 
-    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first.
-    private boolean writesVolume(Task task) {
-        return VolumeClaims.desired(task, view).stream()
+    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first, like a
+    /// fenced one.
+    private boolean mustBeAlone(Task task) {
+        return service.spec().isFenced() || VolumeClaims.desired(task, view).stream()
                 .anyMatch(
                         use -> use.isExclusive() && view.volumeNamed(use.name()).isPresent());
     }
@@ -444,7 +446,7 @@ final class Updater {
         boolean isFilled = desiredTasks.stream().anyMatch(task -> !outdated.is(task));
         boolean startFirst = order == Order.START_FIRST
                 && desiredTasks.stream().anyMatch(Task::isAssigned)
-                && desiredTasks.stream().noneMatch(this::writesVolume);
+                && desiredTasks.stream().noneMatch(this::mustBeAlone);
         if (!isFilled) {
             TaskState desired = startFirst ? TaskState.RUNNING : TaskState.READY;
             plan.put(Tasks.inSlot(turn, service, slot.key(), desired).startingAfter(turn.now()));

@@ -1,0 +1,179 @@
+package io.panal.containers.fence;
+
+import io.panal.core.agent.NodeLeases;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.kernel.system.CommandLines;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.ProcessStatus;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// A shell that outlives the daemon, and kills the control groups of each task whose lease has ended.
+///
+/// `TASK.lease` has the end in hundredths of a second of `/proc/uptime` with the fence's number, and then a group in
+/// each line. The watcher leaves `TASK.lapsed` when it kills.
+final class LeaseWatcher {
+    private static final String LEASE = ".lease";
+    private static final String LAPSED = ".lapsed";
+    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+    private static final long MILLIS_PER_UNIT = 10;
+
+    /// It kills with built-in commands, because the host may have no free process. Version 1 has no `cgroup.kill`,
+    /// and its frozen processes die only when they are thawed.
+    private static final String END_GROUP = """
+            end() {
+                [ -d "$1" ] || return 0
+                [ -e "$1/freezer.state" ] && echo FROZEN > "$1/freezer.state"
+                while read -r pid; do
+                    true > "$2"
+                    [ "$pid" -gt 1 ] && kill -9 "$pid"
+                done < "$1/cgroup.procs"
+                for below in "$1"/*/; do end "${below%/}" "$2"; done
+                [ -e "$1/cgroup.kill" ] && echo 1 > "$1/cgroup.kill"
+                [ -e "$1/freezer.state" ] && echo THAWED > "$1/freezer.state"
+            }
+            """;
+
+    private static final String WATCH = END_GROUP + """
+            while [ -d "$1" ]; do
+                read -r now _ < /proc/uptime
+                for lease in "$1"/*.lease; do
+                    {
+                        read -r last _ && [ "${now%.*}${now#*.}" -ge "$last" ] &&
+                            while read -r group; do end "$group" "${lease%.*}.lapsed"; done
+                    } < "$lease"
+                done
+                sleep 0.5
+            done
+            """;
+
+    private final Path directory;
+    private final Path script;
+    private final Path pidFile;
+    private final Stopwatch age = Stopwatch.started();
+    private Duration uptimeAtStart;
+    private Optional<ProcessHandle> process = Optional.empty();
+
+    /// Adopts the watcher of the previous daemon.
+    LeaseWatcher(Path directory) throws IOException {
+        this.directory = directory;
+        script = directory.resolve("panal-fence");
+        pidFile = directory.resolve("watcher.pid");
+        uptimeAtStart = uptime();
+        String pid = Files.exists(pidFile) ? Files.readString(pidFile).strip() : "";
+        if (pid.matches("[0-9]{1,9}")) {
+            process = ProcessHandle.of(Long.parseLong(pid)).filter(found -> CommandLines.of(found).contains(script.toString()));
+        }
+    }
+
+    private static Duration uptime() throws IOException {
+        String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
+        return Duration.ofMillis(Long.parseLong(seconds.replace(".", "")) * MILLIS_PER_UNIT);
+    }
+
+    /// The watcher's clock, which nobody can set, and which goes on while the host sleeps.
+    Duration now() {
+        try {
+            Duration now = uptime();
+            uptimeAtStart = now.minus(age.elapsed());
+            return now;
+        } catch (IOException outOfDescriptors) {
+            return uptimeAtStart.plus(age.elapsed());
+        }
+    }
+
+    /// The directory of a control group, in either version.
+    static Path directoryOf(String group) {
+        Path root = Files.exists(GROUPS.resolve("cgroup.controllers")) ? GROUPS : GROUPS.resolve("freezer");
+        return Path.of(root.toString(), group);
+    }
+
+    /// Reads the leases of the previous daemon.
+    void restore(NodeLeases leases) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (var files = Files.newDirectoryStream(directory, "*" + LEASE)) {
+            for (Path file : files) {
+                String[] words = Files.readString(file).split("\\s", 3);
+                // A power failure may have emptied it.
+                if (words.length == 3) {
+                    leases.adopt(
+                            new Id<>(file.getFileName().toString().replace(LEASE, "")),
+                            Long.parseLong(words[1]),
+                            Duration.ofMillis(Long.parseLong(words[0]) * MILLIS_PER_UNIT));
+                }
+            }
+        }
+    }
+
+    void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> groups) throws IOException {
+        String lines = groups.stream().map(group -> group + "\n").collect(Collectors.joining());
+        replace(directory.resolve(task + LEASE), lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines);
+    }
+
+    private void replace(Path file, String text) throws IOException {
+        Path draft = Files.writeString(Files.createDirectories(directory).resolve("draft"), text);
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void unwatch(Id<Task> task) throws IOException {
+        Files.deleteIfExists(directory.resolve(task + LEASE));
+    }
+
+    void noteLapse(Id<Task> task) throws IOException {
+        replace(directory.resolve(task + LAPSED), "");
+    }
+
+    boolean hasLapsed(Id<Task> task) {
+        return Files.exists(directory.resolve(task + LAPSED));
+    }
+
+    void forgetLapse(Id<Task> task) throws IOException {
+        Files.deleteIfExists(directory.resolve(task + LAPSED));
+    }
+
+    /// Starts the watcher, also in place of one that somebody has killed or stopped.
+    void ensureRunning() throws IOException {
+        boolean isWell = process.filter(ProcessHandle::isAlive)
+                .flatMap(known -> ProcessStatus.of((int) known.pid()))
+                .filter(status -> !status.isHeld() && !status.hasEnded())
+                .isPresent();
+        if (!isWell) {
+            replace(script, WATCH);
+            ProcessHandle next = launch("setsid", "sh", script.toString(), directory.toString()).toHandle();
+            stop();
+            process = Optional.of(next);
+            replace(pidFile, next.pid() + "\n");
+        }
+    }
+
+    void stop() {
+        process.ifPresent(ProcessHandle::destroyForcibly);
+        process = Optional.empty();
+    }
+
+    /// Kills what is left in a group now.
+    static void kill(Path group) throws IOException {
+        if (Files.isDirectory(group)) {
+            Process shell = launch("sh", "-c", END_GROUP + "end \"$0\" /dev/null", group.toString());
+            int _ = Interrupts.callOrFail(shell::waitFor, "interrupted while a fenced task was killed");
+        }
+    }
+
+    private static Process launch(String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+}

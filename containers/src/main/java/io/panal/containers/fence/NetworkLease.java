@@ -1,0 +1,61 @@
+package io.panal.containers.fence;
+
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/// A table in a task's network namespace that lets packets pass only while a set's elements have not expired.
+final class NetworkLease implements Closeable {
+    private static final String TABLE = "panal_fence";
+    private static final String SET = "lease";
+    private static final List<Nftables.Element> FAMILIES = List.of(
+            Nftables.Element.of(new byte[] {Expression.FAMILY_IPV4}),
+            Nftables.Element.of(new byte[] {Expression.FAMILY_IPV6}));
+
+    private final Netlink netlink;
+
+    NetworkLease(NetworkNamespace namespace) throws IOException {
+        netlink = Netlink.netfilter(namespace);
+    }
+
+    void renew(Duration left) throws IOException {
+        try {
+            change().refill(SET, FAMILIES, left).commit(netlink);
+        } catch (KernelException missing) {
+            missing.unless(KernelException.ENOENT);
+            Nftables table = change().recreateTable().expiringSet(SET, Nftables.Type.FAMILY);
+            guard(table, Nftables.Hook.INPUT, Expression.incoming(true, "lo"));
+            guard(table, Nftables.Hook.POSTROUTING, Expression.outgoing(true, "lo"));
+            table.refill(SET, FAMILIES, left).commit(netlink);
+        }
+    }
+
+    private static void guard(Nftables table, Nftables.Hook hook, Expression[] isLocal) {
+        String chain = "at_" + hook.name().toLowerCase(Locale.ROOT);
+        table.chain(chain, "filter", hook, 0)
+                .rule(chain, Expression.load(Expression.Meta.FAMILY, Expression.FIRST), Expression.contained(SET, Expression.FIRST), Expression.accept())
+                .rule(chain, Expression.all(isLocal, Expression.one(Expression.accept())))
+                .rule(chain, Expression.drop());
+    }
+
+    void lift() throws IOException {
+        change().removeTable().commit(netlink);
+    }
+
+    private static Nftables change() {
+        return new Nftables(Nftables.Family.INET, TABLE);
+    }
+
+    /// The table stays.
+    @Override
+    public void close() throws IOException {
+        netlink.close();
+    }
+}

@@ -1,0 +1,290 @@
+package io.panal.containers.fence;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.core.agent.AgentEvent;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.NodeLeases;
+import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseGrant;
+import io.panal.core.fence.LeaseRequest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Asks for the leases of this host's fenced tasks, and passes them to the kernel and the watcher. Thread-safe.
+///
+/// Without a fenced task, there is neither a thread nor a watcher.
+public final class TaskFences implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(TaskFences.class.getName());
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final ContainersSettings settings;
+    private final Supplier<List<Container>> containers;
+    private final LeaseWatcher watcher;
+    private final NodeLeases leases = new NodeLeases();
+    private final Map<Id<Task>, Guard> guards = new TreeMap<>();
+    private Consumer<LeaseRequest> leader = _ -> {};
+    private Duration requestAt = Duration.ZERO;
+    private String lastFailure = "";
+    private boolean isRunning;
+    private boolean isClosed;
+
+    /// What ends with one task's lease.
+    private static final class Guard {
+        final Set<Path> groups = new TreeSet<>();
+        Optional<NetworkNamespace> namespace = Optional.empty();
+        Optional<NetworkLease> network = Optional.empty();
+        Optional<NodeLeases.Lease> applied = Optional.empty();
+
+        Optional<NetworkLease> openNetwork() throws IOException {
+            if (network.isEmpty() && namespace.isPresent() && namespace.get().exists()) {
+                network = Optional.of(new NetworkLease(namespace.get()));
+            }
+            return network;
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    public TaskFences(ContainersSettings settings, Supplier<List<Container>> containers) throws IOException {
+        this.settings = settings;
+        this.containers = containers;
+        this.watcher = new LeaseWatcher(settings.run().resolve("fences"));
+    }
+
+    /// Takes over the leases of the previous daemon, once its containers are known.
+    public synchronized void resume() throws IOException {
+        watcher.restore(leases);
+        leases.all().keySet().forEach(this::guardOf);
+        wake();
+    }
+
+    /// @param next must not block
+    public synchronized void sendRequestsTo(Consumer<LeaseRequest> next) {
+        leader = next;
+    }
+
+    /// Call it before the agent gets these orders.
+    public synchronized void ordered(List<Assignment> orders) {
+        if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
+            return;
+        }
+        if (leases.ordered(orders, watcher.now())) {
+            requestAt = Duration.ZERO;
+        }
+        wake();
+    }
+
+    public synchronized void granted(LeaseGrant grant) {
+        leases.granted(grant);
+        wake();
+    }
+
+    private void wake() {
+        if (!isRunning && !leases.all().isEmpty()) {
+            isRunning = true;
+            LastingThreads.platform("fences").start(() -> Interrupts.runOrReturn(this::run));
+        }
+        notifyAll();
+    }
+
+    private synchronized void run() throws InterruptedException {
+        while (!isClosed && !(leases.all().isEmpty() && guards.isEmpty())) {
+            reconcile();
+            wait(POLL_INTERVAL.toMillis());
+        }
+        if (leases.all().isEmpty()) {
+            watcher.stop();
+        }
+        isRunning = false;
+    }
+
+    private void reconcile() {
+        leases.abandoned(watcher.now()).forEach(this::ended);
+        for (Id<Task> task : List.copyOf(guards.keySet())) {
+            if (!leases.all().containsKey(task)) {
+                attempt(() -> lift(task));
+            }
+        }
+        leases.all().forEach((task, lease) -> attempt(() -> apply(task, lease)));
+        attempt(() -> {
+            watcher.ensureRunning();
+            Duration now = watcher.now();
+            if (requestAt.compareTo(now) <= 0) {
+                requestAt = now.plus(Fences.RENEWAL_INTERVAL);
+                leases.request(now, task -> guardOf(task).applied.isPresent()).ifPresent(leader);
+            }
+        });
+    }
+
+    /// The next round repeats a step that fails, and a lease that is not passed on only ends earlier.
+    private void attempt(Step step) {
+        try {
+            step.run();
+        } catch (IOException failed) {
+            if (!lastFailure.equals(failed.toString())) {
+                lastFailure = failed.toString();
+                LOG.log(Level.WARNING, () -> "could not keep the fence of a task reason=" + failed);
+            }
+        }
+    }
+
+    private Guard guardOf(Id<Task> task) {
+        return guards.computeIfAbsent(task, _ -> {
+            var guard = new Guard();
+            for (Container container : containers.get()) {
+                if (!(container.state() instanceof ContainerState.Exited) && taskOf(container.plan()).equals(Optional.of(task))) {
+                    include(container.plan(), guard);
+                }
+            }
+            return guard;
+        });
+    }
+
+    private Optional<Id<Task>> taskOf(ContainerPlan plan) {
+        if (plan.origin().owner() instanceof Owner.PreStart hook) {
+            return containers.get().stream()
+                    .filter(container -> container.id().equals(hook.container()))
+                    .findFirst()
+                    .flatMap(container -> taskOf(container.plan()));
+        }
+        return plan.origin().task().map(Owner.OfTask::task);
+    }
+
+    private void include(ContainerPlan plan, Guard guard) {
+        guard.groups.add(LeaseWatcher.directoryOf(settings.cgroup(plan)));
+        if (plan.host().network() instanceof NetworkPlan.Joined(String path)) {
+            guard.namespace = Optional.of(new NetworkNamespace(Path.of(path)));
+        }
+        guard.applied = Optional.empty();
+    }
+
+    private void apply(Id<Task> task, NodeLeases.Lease lease) throws IOException {
+        Guard guard = guardOf(task);
+        if (guard.applied.equals(Optional.of(lease))) {
+            return;
+        }
+        watcher.watch(task, lease, guard.groups);
+        guard.applied = Optional.of(lease);
+        Optional<NetworkLease> network = guard.openNetwork();
+        if (network.isPresent()) {
+            network.get().renew(lease.end().minus(watcher.now()));
+        }
+    }
+
+    private void lift(Id<Task> task) throws IOException {
+        watcher.unwatch(task);
+        Guard guard = guardOf(task);
+        guard.applied = Optional.empty();
+        Optional<NetworkLease> network = guard.openNetwork();
+        if (network.isPresent()) {
+            network.get().lift();
+            network.get().close();
+        }
+        guards.remove(task);
+    }
+
+    /// Waits until a task may start; one without a fence may at once.
+    public synchronized void await(Id<Task> task) throws IOException, InterruptedException {
+        while (leases.toStart(task, watcher.now()) == NodeLeases.Permission.AWAITED) {
+            wait(POLL_INTERVAL.toMillis());
+        }
+        if (leases.toStart(task, watcher.now()) == NodeLeases.Permission.REFUSED) {
+            throw refusal(task);
+        }
+    }
+
+    /// The last check before a container's program runs. Its process waits in its control group by now, so the
+    /// watcher finds it however long the start takes.
+    public synchronized void admit(ContainerPlan plan) throws IOException {
+        Optional<Id<Task>> task = taskOf(plan);
+        if (task.isEmpty()) {
+            return;
+        }
+        NodeLeases.Lease lease = leases.all().get(task.get());
+        if (lease != null) {
+            if (!Files.isDirectory(LeaseWatcher.directoryOf(settings.cgroup(plan)))) {
+                throw ContainersException.failed("a fence needs control groups of version 2, or the freezer of version 1");
+            }
+            include(plan, guardOf(task.get()));
+            apply(task.get(), lease);
+            watcher.ensureRunning();
+        }
+        if (!leases.mayAct(task.get(), watcher.now())) {
+            throw refusal(task.get());
+        }
+    }
+
+    private IOException refusal(Id<Task> task) throws IOException {
+        watcher.noteLapse(task);
+        return ContainersException.failed("the task has no lease");
+    }
+
+    /// Kills what is left of a fenced task. Call it before its end is reported, because its successor then starts.
+    public synchronized void ended(Id<Task> task) {
+        NodeLeases.Lease lease = leases.all().get(task);
+        if (lease == null) {
+            return;
+        }
+        attempt(() -> {
+            for (Path group : guardOf(task).groups) {
+                LeaseWatcher.kill(group);
+            }
+            leases.ended(task);
+            lift(task);
+            // Its program may have given up without a network, before the watcher came.
+            if (lease.isOver(watcher.now())) {
+                watcher.noteLapse(task);
+            }
+        });
+    }
+
+    /// Whether its fence has ended a task, or has not let it start.
+    public boolean hasLapsed(Id<Task> task) {
+        return watcher.hasLapsed(task);
+    }
+
+    /// The event for a task's end: the usual one, unless its fence is the cause.
+    public AgentEvent explained(Id<Task> task, AgentEvent usual) {
+        boolean hasSucceeded = usual instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
+        return !hasSucceeded && hasLapsed(task) ? new AgentEvent.Lapsed(task) : usual;
+    }
+
+    /// The task's containers are gone.
+    public synchronized void removed(Id<Task> task) {
+        ended(task);
+        leases.removed(task);
+        attempt(() -> watcher.forgetLapse(task));
+    }
+
+    /// The leases run on for the next daemon.
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        guards.values().forEach(guard -> guard.network.ifPresent(network -> attempt(network::close)));
+        notifyAll();
+    }
+}

@@ -1,0 +1,131 @@
+package io.panal.core.agent;
+
+import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseGrant;
+import io.panal.core.fence.LeaseRequest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// The leases of a node's fenced tasks. Times are readings of its monotonic clock. Not thread-safe.
+///
+/// The host must be sure to end a task with its lease before it asks for a renewal. Orders only begin a lease,
+/// because they may come from a deposed leader; a grant renews or lifts it.
+public final class NodeLeases {
+    private final NavigableMap<Id<Task>, Lease> leases = new TreeMap<>();
+    /// The tasks that the last orders fence, with their desired states.
+    private final NavigableMap<Id<Task>, TaskState> ordered = new TreeMap<>();
+    /// Tasks that have had a lease, and must never start.
+    private final NavigableSet<Id<Task>> over = new TreeSet<>();
+
+    /// @param fence the number of the task's fence
+    /// @param isGranted whether the leader has granted it to this daemon; only then may the task start
+    public record Lease(long fence, Duration end, boolean isGranted) {
+        public boolean isOver(Duration now) {
+            return end.compareTo(now) <= 0;
+        }
+    }
+
+    /// Whether a task may start.
+    public enum Permission {
+        GIVEN,
+        AWAITED,
+        REFUSED
+    }
+
+    public Map<Id<Task>, Lease> all() {
+        return Collections.unmodifiableMap(leases);
+    }
+
+    /// Takes over a lease of the previous daemon.
+    public void adopt(Id<Task> task, long fence, Duration end) {
+        leases.put(task, new Lease(fence, end, false));
+    }
+
+    /// A task that runs already gets one lease unasked: the leader counts only from the first request.
+    ///
+    /// @return whether a request should follow at once
+    public boolean ordered(List<Assignment> orders, Duration now) {
+        boolean isNews = false;
+        ordered.clear();
+        for (Assignment order : orders) {
+            if (order.fence() > 0 && !over.contains(order.task())) {
+                ordered.put(order.task(), order.desired());
+                Lease known = leases.getOrDefault(order.task(), new Lease(0, now.plus(Fences.LEASE), false));
+                isNews |= order.fence() > known.fence() || !known.isGranted();
+                leases.put(order.task(), new Lease(Math.max(order.fence(), known.fence()), known.end(), known.isGranted()));
+            }
+        }
+        return isNews;
+    }
+
+    /// @param isGuarded whether the host is sure to end a task with its lease
+    public Optional<LeaseRequest> request(Duration now, Predicate<Id<Task>> isGuarded) {
+        List<LeaseRequest.Holder> holders = leases.entrySet().stream()
+                .filter(lease -> isGuarded.test(lease.getKey()))
+                .map(lease -> new LeaseRequest.Holder(lease.getKey(), lease.getValue().fence()))
+                .toList();
+        return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders));
+    }
+
+    public void granted(LeaseGrant grant) {
+        for (Id<Task> task : grant.renewed()) {
+            leases.computeIfPresent(task, (_, lease) -> new Lease(lease.fence(), grant.sentAt().plus(Fences.LEASE), true));
+        }
+        for (LeaseRequest.Holder holder : grant.released()) {
+            Lease lease = leases.get(holder.task());
+            if (lease != null && lease.fence() == holder.fence()) {
+                leases.remove(holder.task());
+            }
+        }
+    }
+
+    /// Whether a task whose start has begun may go on. Its fence may have come meanwhile, and have no grant yet.
+    public boolean mayAct(Id<Task> task, Duration now) {
+        Lease lease = leases.get(task);
+        return lease == null ? !over.contains(task) : !lease.isOver(now);
+    }
+
+    public Permission toStart(Id<Task> task, Duration now) {
+        Lease lease = leases.get(task);
+        if (lease == null) {
+            return over.contains(task) ? Permission.REFUSED : Permission.GIVEN;
+        }
+        if (lease.isGranted() && !lease.isOver(now)) {
+            return Permission.GIVEN;
+        }
+        boolean mayCome = ordered.containsKey(task) ? ordered.get(task) == TaskState.RUNNING : !lease.isOver(now);
+        return mayCome ? Permission.AWAITED : Permission.REFUSED;
+    }
+
+    /// The tasks whose leases have ended, and which the leader no longer fences.
+    public List<Id<Task>> abandoned(Duration now) {
+        return leases.entrySet().stream()
+                .filter(lease -> lease.getValue().isOver(now) && !ordered.containsKey(lease.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /// The task has no process any more.
+    public void ended(Id<Task> task) {
+        if (leases.remove(task) != null) {
+            over.add(task);
+        }
+    }
+
+    /// Nothing of the task is left on the host.
+    public void removed(Id<Task> task) {
+        leases.remove(task);
+        over.remove(task);
+    }
+}

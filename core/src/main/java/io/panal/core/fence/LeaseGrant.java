@@ -1,0 +1,17 @@
+package io.panal.core.fence;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import java.time.Duration;
+import java.util.List;
+
+/// The response to a [LeaseRequest], after a quorum has confirmed the leader. Tasks that have ended are in no list.
+///
+/// @param sentAt the time of the request, from which the leases count
+/// @param released the tasks that are no longer fenced
+public record LeaseGrant(Duration sentAt, List<Id<Task>> renewed, List<LeaseRequest.Holder> released) {
+    public LeaseGrant {
+        renewed = List.copyOf(renewed);
+        released = List.copyOf(released);
+    }
+}

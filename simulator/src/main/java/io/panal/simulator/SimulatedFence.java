@@ -1,0 +1,55 @@
+package io.panal.simulator;
+
+import io.panal.core.agent.NodeLeases;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// A machine's leases, and the watcher that ends their tasks with or without a daemon.
+final class SimulatedFence {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private final World world;
+    private final SimulatedMachine machine;
+    private final Consumer<Id<Task>> kill;
+    private NodeLeases leases = new NodeLeases();
+    private boolean isWatching;
+
+    SimulatedFence(World world, SimulatedMachine machine, Consumer<Id<Task>> kill) {
+        this.world = world;
+        this.machine = machine;
+        this.kill = kill;
+    }
+
+    NodeLeases leases() {
+        return leases;
+    }
+
+    /// The next daemon knows only the watcher's files, which a power cut deletes.
+    void daemonEnded() {
+        Map<Id<Task>, NodeLeases.Lease> files = machine.hasPower() ? leases.all() : Map.of();
+        leases = new NodeLeases();
+        files.forEach((task, lease) -> leases.adopt(task, lease.fence(), lease.end()));
+    }
+
+    /// Runs the watcher as long as there are leases.
+    void watch() {
+        if (isWatching || leases.all().isEmpty()) {
+            return;
+        }
+        isWatching = true;
+        world.after(POLL_INTERVAL, () -> {
+            isWatching = false;
+            for (Id<Task> task : List.copyOf(leases.all().keySet())) {
+                if (!leases.mayAct(task, machine.uptime())) {
+                    kill.accept(task);
+                }
+            }
+            leases.abandoned(machine.uptime()).forEach(leases::ended);
+            watch();
+        });
+    }
+}
