@@ -12,14 +12,14 @@ import { ask } from '../server.js';
 import { say } from '../words.js';
 import { Backups, outcomeOf } from './Backups.js';
 import { toldTroubles, useVolumes } from './troubles.js';
-import { instancesOf, mounting, nodeLink, serviceLinks, VolumeMark, VolumeTable } from './Volumes.js';
+import { instancesOf, mounting, nodeLink, serviceLinks, standbyOf, VolumeMark, VolumeTable } from './Volumes.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
 /** @typedef {import('./states.js').Volume} Volume */
 
 /** @param {{ cluster: Cluster, volume: Volume, onBegun: () => void }} given */
 function VolumeActions({ cluster, volume, onBegun }) {
-    const { name, moves, backups } = volume;
+    const { name, moves, backups, standby } = volume;
     const request = (/** @type {string} */ what) => attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${name}/${what}`)).then(onBegun);
     const targets = [...cluster.picture.nodes.values()].filter((node) => node.id !== volume.node && node.state === 'ready' && node.availability === 'active').sort(byName);
     async function move() {
@@ -28,6 +28,11 @@ function VolumeActions({ cluster, volume, onBegun }) {
         const given = await question({ title: say('volumes.moveTitle', { name }), text: say('volumes.moveWhat'), action: say('volumes.move'), fields: [{ name: 'node', label: say('volumes.node'), options }] });
         if (given) await request('move?node=' + given.node);
     }
+    async function takeOver() {
+        const text = say('volumes.takeOverWhat', { standby: standby?.hostname ?? '', node: volume.hostname, time: new Date(standby?.copiedAt ?? '').toLocaleString() });
+        if (await question({ title: say('volumes.takeOverTitle', { name }), text, action: say('volumes.takeOver'), danger: true })) await request('takeover?version=' + standby?.takeoverEpoch);
+    }
+    if (standby?.takeoverEpoch) return html`<${Button} icon="right" label=${say('volumes.takeOver')} onClick=${takeOver} />`;
     if (moves.current || backups.isRunning) return html`<${Button} label=${say('volumes.cancel.' + (moves.current?.kind ?? 'backup'))} onClick=${() => request('cancel')} />`;
     if (volume.state !== 'ready') return null;
     return html`${backups.repository && html`<${Button} icon="save" label=${say('volumes.backUp')} onClick=${() => request('backup')} />`}
@@ -39,6 +44,8 @@ function Pinned({ cluster, volume }) {
     const { current, last, atDrain } = volume.moves;
     const facts = [
         [say('volumes.node'), nodeLink(cluster, volume)],
+        [say('volumes.standby'), standbyOf(cluster, volume)],
+        [say('volumes.atLoss'), volume.standby && say(volume.standby.isAutomatic ? 'volumes.lossAuto' : 'volumes.lossManual')],
         [say('volumes.size'), volume.size > 0 && size(volume.size)],
         [say('volumes.usedBy'), serviceLinks(cluster, volume.services)],
         [say('volumes.made'), html`<${Ago} at=${volume.createdAt} />`],

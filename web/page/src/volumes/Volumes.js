@@ -20,8 +20,12 @@ export function VolumeMark({ volume }) {
 export const serviceLinks = (cluster, names) =>
     names.length ? html`<span class="several">${names.map((name) => html`<a href=${cluster.link('services', name)}>${name}</a>`)}</span>` : html`<span class="soft">${say('volumes.unused')}</span>`;
 
-/** @param {Cluster} cluster @param {Volume} volume */
+/** @param {Cluster} cluster @param {{ node: string, hostname: string }} place */
 export const nodeLink = (cluster, { node, hostname }) => (cluster.picture.nodes.has(node) ? html`<a href=${cluster.link('nodes', node)}>${hostname}</a>` : hostname);
+
+/** Its node and its age. @param {Cluster} cluster @param {Volume} volume */
+export const standbyOf = (cluster, { standby }) =>
+    standby && html`<span class="several">${nodeLink(cluster, standby)} ${standby.copiedAt ? html`<${Ago} at=${standby.copiedAt} />` : html`<span class="soft">${say('volumes.noCopy')}</span>`}</span>`;
 
 /** @param {Cluster} cluster @param {string} name */
 const volumeLink = (cluster, name) => html`<a class="name" href=${cluster.link('volumes', name)}>${name}</a>`;
@@ -58,6 +62,7 @@ export function VolumeTable({ cluster, volumes, searchable }) {
         { label: say('volumes.lastGood'), value: (volume) => Date.parse(volume.backups.lastGood?.at ?? '') || 0, cell: backup },
         { label: say('volumes.proven'), isMinor: true, value: (volume) => Date.parse(volume.backups.lastGoodCheck?.at ?? '') || 0, cell: ({ backups }) => (backups.lastGoodCheck ? html`<${Ago} at=${backups.lastGoodCheck.at} />` : html`<span class="soft">${say('volumes.never')}</span>`) },
     ];
+    if (volumes.some((volume) => volume.standby)) columns.splice(3, 0, { label: say('volumes.standby'), isMinor: true, value: (volume) => volume.standby?.hostname ?? '', cell: (volume) => standbyOf(cluster, volume) });
     const rows = volumes.toSorted((one, other) => troubles(other).length - troubles(one).length || byName(one, other));
     return html`<${Table} label=${say('dashboard.section.volumes')} rows=${rows} columns=${columns} keyOf=${(/** @type {Volume} */ volume) => volume.name} empty=${say('volumes.none')} searchable=${searchable} />`;
 }

@@ -51,6 +51,18 @@ addWords({
     'volumes.result.failed': ['failed', 'falló'],
     'volumes.result.cancelled': ['cancelled', 'se canceló'],
 
+    'volumes.standby': ['Standby', 'Copia en espera'],
+    'volumes.noCopy': ['no copy yet', 'aún sin copia'],
+    'volumes.atLoss': ['When its node is lost', 'Si se pierde su nodo'],
+    'volumes.lossAuto': ['the standby takes over by itself', 'la copia en espera toma el relevo sola'],
+    'volumes.lossManual': ['the standby waits for your decision', 'la copia en espera aguarda tu decisión'],
+    'volumes.takeOver': ['Take over', 'Tomar el relevo'],
+    'volumes.takeOverTitle': ['Start the standby of {name}', 'Activar la copia en espera de {name}'],
+    'volumes.takeOverWhat': ['Its services start on {standby}, with the data of {time}. What {node} has written since will be lost. If {node} is only cut off, switch it off first.', 'Sus servicios arrancan en {standby} con los datos de {time}. Se perderá lo que {node} haya escrito después. Si {node} solo está incomunicado, apágalo antes.'],
+    'volumes.trouble.takeover': ['{node} cannot serve the volume. Wait for it, or let the standby take over.', '{node} no puede servir el volumen. Espera a que vuelva, o deja que la copia en espera tome el relevo.'],
+    'volumes.trouble.standbyUnfit': ['The standby could not take over at present.', 'La copia en espera no podría tomar el relevo ahora.'],
+    'volumes.trouble.standbyLate': ['The standby is late.', 'La copia en espera lleva retraso.'],
+
     'volumes.backups': ['Backups', 'Copias de seguridad'],
     'volumes.backUp': ['Back up now', 'Hacer una copia ahora'],
     'volumes.noBackups': ['The volume has no backups.', 'El volumen no tiene copias de seguridad.'],

@@ -27,6 +27,7 @@ final class SimulatedVolumes {
     private final SimulatedMachine machine;
     private final VolumeInvariants invariants;
     private final Consumer<VolumeReports> leader;
+    private final SimulatedStandbys standbys;
     private final Map<String, Copy> copies = new TreeMap<>();
 
     /// Verified copies, by their volumes and transfers.
@@ -38,9 +39,10 @@ final class SimulatedVolumes {
     private final Map<String, Optional<VolumeReports.News>> jobs = new TreeMap<>();
     private List<VolumeOrder> orders = List.of();
     private List<VolumeReports.Report> told = List.of();
+    private Optional<Long> freeBytes = Optional.empty();
     private boolean isWaking;
 
-    private record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Data data, long rows) {
+    record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Data data, long rows) {
         Copy frozen(boolean is) {
             return new Copy(volume, epoch, is, data, rows);
         }
@@ -57,12 +59,24 @@ final class SimulatedVolumes {
         this.machine = machine;
         this.invariants = invariants;
         this.leader = leader;
+        standbys = new SimulatedStandbys(world, machine, invariants, this::later);
         invariants.add(machine.id(), this);
+    }
+
+    SimulatedStandbys standbys() {
+        return standbys;
+    }
+
+    /// From now on the disk has this much room for more volumes.
+    void leaveFree(long bytes) {
+        freeBytes = Optional.of(bytes);
+        leader.accept(new VolumeReports(told, Map.of(), freeBytes));
     }
 
     void daemonEnded() {
         orders = List.of();
         jobs.clear();
+ standbys.daemonEnded();
         isWaking = false;
     }
 
@@ -72,6 +86,7 @@ final class SimulatedVolumes {
 
     void ordered(List<VolumeOrder> next) {
         orders = next;
+ standbys.ordered(next);
         round();
     }
 
@@ -141,7 +156,7 @@ final class SimulatedVolumes {
                         .map(Copy::epoch)
                         .orElse(0L),
                 held.filter(Copy::isFrozen).isPresent(),
-                order.role() instanceof VolumeOrder.Own owned && arrived.containsKey(order.volume() + owned.arrival()),
+                order.role() instanceof VolumeOrder.Own owned && (arrived.containsKey(order.volume() + owned.arrival()) || standbys.has(order.volume(), owned.arrival())),
                 false,
                 false);
     }
@@ -150,7 +165,12 @@ final class SimulatedVolumes {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
             Optional<VolumeReports.News> news =
-                    order.role() instanceof VolumeOrder.Receive receive ? receive(order, receive) : follow(order);
+                    switch (order.role()) {
+ case VolumeOrder.Receive receive -> receive(order, receive);
+ case VolumeOrder.KeepStandby keep -> standbys.keep(order, keep);
+ case VolumeOrder.DeleteStandby(String id) -> { var _ = standbys.remove(order.volume(), id); yield Optional.of(new VolumeReports.NoStandby(id)); }
+ case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> follow(order);
+};
             news.ifPresent(latest -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), latest)));
             if (order.role() instanceof VolumeOrder.Own owner
                     && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
@@ -160,7 +180,7 @@ final class SimulatedVolumes {
         }
         if (!reports.equals(told)) {
             told = reports;
-            leader.accept(new VolumeReports(reports, Map.of()));
+            leader.accept(new VolumeReports(reports, Map.of(), freeBytes));
         }
         if (!isWaking && !orders.isEmpty()) {
             isWaking = true;
@@ -196,9 +216,11 @@ final class SimulatedVolumes {
                                 copy(name).map(Copy::rows).orElse(0L)));
             }
             case INSTALL -> {
-                Copy whole = Objects.requireNonNull(
-                        arrived.remove(order.volume() + ((VolumeOrder.Own) order.role()).arrival()));
-                copies.put(name, new Copy(order.volume(), order.epoch(), false, whole.data(), whole.rows()));
+                String arrival = ((VolumeOrder.Own) order.role()).arrival();
+                Optional<SimulatedStandbys.Whole> standby = standbys.remove(order.volume(), arrival);
+                Copy whole = standby.map(SimulatedStandbys.Whole::copy).orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
+                VolumeInvariants.Data data = standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
+                copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
             }
             case SET_ASIDE, DELETE -> {
                 if (isUsed(name)) {
@@ -256,7 +278,7 @@ final class SimulatedVolumes {
                 Optional<Copy> sent = Optional.ofNullable(arrived.get(key))
                         .or(() -> invariants
                                 .diskOf(source.node())
-                                .send(order.name(), receive.transfer(), isLast, machine));
+                                .send(order.name(), ownership -> allows(ownership, receive), machine));
                 if (isLast) {
                     sent.ifPresent(whole -> arrived.put(key, whole));
                 }
@@ -272,16 +294,15 @@ final class SimulatedVolumes {
         return jobs.getOrDefault(job, Optional.empty());
     }
 
+    private static boolean allows(VolumeOrder.Own ownership, VolumeOrder.Receive receive) {
+        return ownership.send().filter(send -> send.transfer().equals(receive.transfer()) && (send.isLast() || receive.phase() != Volume.Phase.FINISHING)).isPresent();
+    }
+
     /// Unlike the daemon, this does not look for running containers, so that the invariants see it if the leader is
     /// wrong.
-    private Optional<Copy> send(String name, String transfer, boolean isLast, SimulatedMachine to) {
+    Optional<Copy> send(String name, Predicate<VolumeOrder.Own> allows, SimulatedMachine to) {
         boolean isOrdered = orders.stream()
-                .anyMatch(order -> order.name().equals(name)
-                        && order.role() instanceof VolumeOrder.Own ownership
-                        && ownership
-                                .send()
-                                .filter(send -> send.transfer().equals(transfer) && (send.isLast() || !isLast))
-                                .isPresent());
+                .anyMatch(order -> order.name().equals(name) && order.role() instanceof VolumeOrder.Own ownership && allows.test(ownership));
         boolean arrives = copy(name).isPresent()
                 && isOrdered
                 && network.reaches(to, machine)

@@ -19,10 +19,15 @@ final class VolumeInvariants {
             new TreeMap<>(Comparator.comparing(Data::volume).thenComparingInt(Data::number));
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
+    /// By the standbys that have taken over.
+    private final Map<String, Instant> moments = new TreeMap<>();
+    /// For each fenced volume, the number of the newest data to which a task has written.
+    private final Map<String, Integer> newest = new TreeMap<>();
+
     private final Set<String> shared = new TreeSet<>();
     private final SimulatedRepository repository = new SimulatedRepository();
 
-    /// @param number how many times the volume has begun empty, including this time
+    /// @param number how many times the volume has begun empty or from a standby, including this time
     record Data(String volume, int number) {}
 
     void add(Id<Node> node, SimulatedVolumes disk) {
@@ -60,6 +65,28 @@ final class VolumeInvariants {
         return new Data(volume, number);
     }
 
+    /// All tasks of this volume are fenced.
+    void fence(String volume) {
+        newest.put(volume, 0);
+    }
+
+    /// The rows of a standby become new data, because the previous owner has others.
+    Data takenOver(String standby, SimulatedStandbys.Whole used) {
+        Data previous = used.copy().data();
+        if (!moments.computeIfAbsent(standby, _ -> used.capturedAt()).equals(used.capturedAt())) {
+            throw new InvariantViolation("a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
+        }
+        givenUp(previous.volume());
+        var next = new Data(previous.volume(), beginnings.merge(previous.volume(), 1, Integer::sum));
+        acknowledged.put(next, used.copy().rows());
+        return next;
+    }
+
+    /// The true moments of the standbys that have taken over, by their ids.
+    Map<String, Instant> moments() {
+        return Collections.unmodifiableMap(moments);
+    }
+
     /// A task appends a row to a copy. A second writer on another copy breaks this rule too, with its next row.
     ///
     /// @param rows the rows in that copy before
@@ -69,6 +96,10 @@ final class VolumeInvariants {
             throw new InvariantViolation("a task finds every acknowledged row: %s on %s has %d of %d"
                     .formatted(data.volume(), where, rows, all));
         }
+        if (data.number() < newest.getOrDefault(data.volume(), 0)) {
+            throw new InvariantViolation("no task writes to a copy that a standby has replaced: one does to %s on %s".formatted(data.volume(), where));
+        }
+        newest.replace(data.volume(), data.number());
         acknowledged.put(data, all + 1);
     }
 

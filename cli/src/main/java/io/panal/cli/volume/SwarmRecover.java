@@ -13,6 +13,7 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.model.Label;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ public final class SwarmRecover {
                         node -> node.text("Status.State").equals("ready")));
         List<JsonObject> lost = byReadiness.getOrDefault(false, List.of());
         String question = """
-                WARNING! This removes %s from the swarm, and restores their volumes from the last backups.
+                WARNING! This removes %s from the swarm, and restores their volumes from standbys or the last backups.
                 If a node is only cut off, its newer data no longer counts: switch it off first, or wait for it.
                 Are you sure you want to continue? [y/N]\s""".formatted(
                 lost.stream().map(node -> node.text("Description.Hostname")).collect(Collectors.joining(", ")));
@@ -141,6 +142,10 @@ public final class SwarmRecover {
         if (!isLost(now) || now.has("Transfer")) {
             return Optional.of(now.text("Transfer.ID")).filter(id -> !id.isEmpty());
         }
+        if (prefersStandby(now)) {
+            session.out().print(VolumeTakeover.loss(now, session.now()));
+            return Optional.of(VolumeTakeover.begin(now, session));
+        }
         String heir = heirs.getOrDefault(seen.text("NodeID"), "");
         String id;
         try {
@@ -154,6 +159,14 @@ public final class SwarmRecover {
         JsonObject begun = VolumeCommands.volume(engine, name);
         heirs.putIfAbsent(seen.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
         return Optional.of(id);
+    }
+
+    private static boolean prefersStandby(JsonObject volume) {
+        return VolumeTakeover.isPossible(volume)
+                && (!volume.has("LastGoodBackup")
+                        || Instant.parse(volume.text("Standby.CopiedAt"))
+                                .plusSeconds(volume.number("Standby.IntervalSeconds"))
+                                .isAfter(Instant.parse(volume.text("LastGoodBackup.At"))));
     }
 
     private String begin(String name, String node) throws CommandFailure, IOException {

@@ -19,6 +19,7 @@ import java.util.Set;
 /// Shows the progress of a move or a restore, until the services run with the new copy.
 final class TransferWatch {
     static final int INTERRUPTED = 130;
+    static final String TAKEOVER = "take-over";
 
     /// Long enough for the managers to elect a leader, and for a daemon to start again.
     static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
@@ -35,7 +36,7 @@ final class TransferWatch {
     private Duration underWayAt;
 
     /// @param ids the ids of the transfers
-    /// @param kind `move`, `restore` or `recovery`
+    /// @param kind `move`, `restore`, `take-over` or `recovery`
     TransferWatch(Session session, String name, Set<String> ids, String kind, boolean quiet) {
         this.session = session;
         this.name = name;
@@ -48,14 +49,15 @@ final class TransferWatch {
 
     /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
     void await() throws CommandFailure, IOException {
+        String cancel = kind.equals(TAKEOVER) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
         Watch.until(
                 session,
                 this::look,
                 INTERRUPTED,
                 () -> session.err()
                         .println(
-                                "\nThe %s continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
-                                        .formatted(kind, name)));
+                                "\nThe %s continues in the background. `panal volume ls` shows it%s."
+                                        .formatted(kind, cancel)));
     }
 
     private boolean look() throws CommandFailure {
@@ -149,7 +151,7 @@ final class TransferWatch {
                 String volumeName = volume.text("Name");
                 String previous = kind.equals("move")
                         ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(volumeName)
-                        : volume.number("Epoch") > 1 && kind.equals("restore")
+                        : volume.number("Epoch") > 1 && !kind.equals("recovery")
                                 ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(volumeName)
                                 : "";

@@ -27,6 +27,7 @@ public final class VolumeCommands {
             "restore",
             "rm",
             "snapshots",
+            "takeover",
             "verify");
 
     private VolumeCommands() {}
@@ -51,6 +52,7 @@ public final class VolumeCommands {
                     case "restore" -> VolumeRestore.restore();
                     case "rm", "remove" -> VolumeRemove.remove();
                     case "snapshots" -> VolumeRestore.snapshots();
+                    case "takeover" -> VolumeTakeover.command();
                     default -> null;
                 });
     }

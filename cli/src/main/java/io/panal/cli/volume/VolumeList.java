@@ -28,9 +28,10 @@ final class VolumeList implements Subcommand.Action {
             CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display volume names\n",
             CommandUsage.Arity.NONE);
 
+    private static final String TABLE = "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}";
     private static final ListKind LISTING = new ListKind(
             "*volume.volumeContext",
-            "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}",
+            TABLE,
             Map.of(
                     "Name",
                     "NAME",
@@ -45,7 +46,7 @@ final class VolumeList implements Subcommand.Action {
                     "LastBackup",
                     "LAST BACKUP",
                     "Proven",
-                    "PROVEN",
+                    "PROVEN", "Standby", "STANDBY",
                     "Epoch",
                     "EPOCH"));
 
@@ -68,10 +69,14 @@ final class VolumeList implements Subcommand.Action {
             row.put("LastBackup", last("Backup", volume, session.now()));
             row.put("Proven", last("Check", volume, session.now()));
             row.put("Epoch", volume.number("Epoch"));
+            row.put("Standby", volume.has("Standby") ? standby(volume.tree("Standby"), session.now()) : "");
             rows.add(row);
         }
         String format = arguments.text("format");
         boolean isTable = format.isEmpty() || format.equals("table");
+        if (isTable && rows.stream().anyMatch(row -> !"".equals(row.get("Standby")))) {
+            format = TABLE + "\t{{.Standby}}";
+        }
         session.out().print(LISTING.render(arguments.isOn("quiet") && isTable ? "{{.Name}}" : format, rows));
         return 0;
     }
@@ -90,6 +95,18 @@ final class VolumeList implements Subcommand.Action {
                         : volume.isTrue("Backup.IsCheck") ? "Verifying" : volume.has("Backup") ? "Backing up" : "Ready";
             case String other -> Text.capital(other);
         };
+    }
+
+    private static String standby(JsonObject standby, Instant now) {
+        if (standby.text("Hostname").isEmpty()) {
+            return "No node";
+        }
+        String copy = standby.has("CopiedAt") ? VolumeTakeover.age(standby, now) + " old" : "no copy yet";
+        String text = standby.text("Hostname") + ", " + copy;
+        if (standby.has("CopiedAt") && !standby.text("Obstacle").isEmpty()) {
+            return text + " (cannot take over)";
+        }
+        return standby.text("Error").isEmpty() ? text : text + " (the latest failed)";
     }
 
     /// @param kind `Backup` or `Check`

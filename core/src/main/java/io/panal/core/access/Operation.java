@@ -97,6 +97,7 @@ public enum Operation {
     VOLUME_MOVE("POST /panal/volumes/{name}/move", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_BACKUP("POST /panal/volumes/{name}/backup", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_VERIFY("POST /panal/volumes/{name}/verify", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
+    VOLUME_TAKEOVER("POST /panal/volumes/{name}/takeover", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_CANCEL("POST /panal/volumes/{name}/cancel", Right.DEPLOY, Subject.VOLUME, Place.CLUSTER),
     VOLUME_SNAPSHOTS("GET /panal/volumes/{name}/snapshots", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_COPIES("GET /panal/volumes/{name}/copies", Right.ADMIN, Subject.NONE, Place.HOST),

@@ -4,14 +4,17 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.manager.orchestrator.BudgetWaits;
+import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
 import java.util.Collection;
@@ -105,7 +108,29 @@ final class PinnedVolumeCalls {
                 .flatMap(Volume.Checks::lastGood)
                 .ifPresent(last -> node.set("LastGoodCheck", shown(last, "Snapshot")));
         VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
+        StandbyGroup.of(volume, view).ifPresent(group -> addStandby(node.putObject("Standby"), group, view));
+        volume.standbys().takeover().ifPresent(last -> node.set("LastTakeover", Codec.JSON.tree(last)));
         return node;
+    }
+
+    /// `Obstacle` says why the standby could not take over at all, `Refusal` why not now, and `Error` why its last
+    /// round has failed.
+    private static void addStandby(ObjectNode node, StandbyGroup group, View view) {
+        Optional<Id<Node>> place = group.standby().map(Standby::node);
+        node.put("NodeID", place.map(Id::value).orElse(""))
+                .put("Hostname", place.map(id -> VolumeWaits.hostname(id, view)).orElse(""))
+                .put("IntervalSeconds", group.interval().toSeconds())
+                .put("IsAutomatic", group.isAutomatic())
+                .put("IsCopying", group.isRunning())
+                .put("IsFenced", Takeovers.unfenced(group, view).isEmpty())
+                .put("Refusal", Takeovers.refusal(group.origin(), view).orElse(""))
+                .put("Obstacle", Takeovers.obstacle(group, view).orElse(""))
+                .put("Error", group.standby().flatMap(Standby::failure).map(Standby.Failure::reason).orElse(""))
+                .set("Volumes", Codec.JSON.tree(group.volumes().stream().map(Volume::name).toList()));
+        group.copy().ifPresent(copy -> node.put("RoundMilliseconds", copy.took().toMillis())
+                .put("PauseMilliseconds", copy.pause().toMillis())
+                .set("CopiedAt", Codec.JSON.tree(copy.at())));
+        group.standby().flatMap(Standby::outage).ifPresent(outage -> node.set("LostAt", Codec.JSON.tree(outage.since())));
     }
 
     /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same

@@ -44,6 +44,7 @@ public final class Problems {
         all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, MemberProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
+        all.addAll(checked(Kind.VOLUMES, StandbyProblems::of, seen));
         all.addAll(checked(Kind.LABELS, LabelProblems::of, seen));
         all.addAll(checked(Kind.NETWORKS, AddressProblems::of, seen));
         all.addAll(checked(Kind.ROUTES, Problems::routes, seen));

@@ -62,7 +62,7 @@ final class VolumeProblems {
         if (owner.get().isDown()) {
             return unusable(
                     "is on %s, which is down",
-                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual");
+                    StandbyProblems.cureOfLoss(volume, seen).map("start the node; or %s"::formatted).orElse("start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusable(
@@ -84,6 +84,10 @@ final class VolumeProblems {
     }
 
     private String cureOfLoss() {
+        return StandbyProblems.cureOfLoss(volume, seen).orElseGet(this::cureWithoutStandby);
+    }
+
+    private String cureWithoutStandby() {
         return volume.backups()
                 .lastGood()
                 .map(good -> "`panal volume restore %s` returns to its backup of %s"

@@ -94,7 +94,7 @@ final class TurnSteps {
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
         }
         memory.verdicts().reconcile(turn, asked);
-        volumes.admitBackups(turn);
+        volumes.admitPauses(turn);
         volumes.pinRunning(turn, dispatcher.unclaimed());
         Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
         turn.retry(retried);

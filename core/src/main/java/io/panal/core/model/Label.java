@@ -149,8 +149,8 @@ public interface Label {
             .orElse("manual")
             .visible()
             .needs(VOLUME_STANDBY);
-    /// The standby takes over by itself only if that loses at most the changes of this time. The default is five
-    /// intervals, and at least five minutes.
+    /// The standby takes over by itself only if its copy is at most this old. The default is five intervals, and at
+    /// least five minutes.
     Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", DELAY.withExample("5m"), DEPLOYER, VOLUME)
             .visible()
             .needs(VOLUME_TAKEOVER);

@@ -87,8 +87,9 @@ public record Volume(
         SHARED
     }
 
-    /// @param last how the last move or restore ended
-    public record Transfers(Optional<Transfer> current, Optional<Outcome> last) {}
+    /// @param last how the last move, restore or take-over ended
+    /// @param standbys empty for a volume without any, which release 0.2.0 can read
+    public record Transfers(Optional<Transfer> current, Optional<Outcome> last, Optional<Standbys> standbys) {}
 
     /// A move or a restore: the target makes a copy, which becomes the volume by one entry of the log.
     ///
@@ -306,7 +307,7 @@ public record Volume(
                 labels,
                 new Home(Optional.empty(), "", 0, "", List.of(), false),
                 new Condition(State.EXPECTED, 0, ""),
-                new Transfers(Optional.empty(), Optional.empty()),
+                new Transfers(Optional.empty(), Optional.empty(), Optional.empty()),
                 Backups.NONE);
     }
 
@@ -320,6 +321,18 @@ public record Volume(
 
     public Optional<Transfer> transfer() {
         return transfers.current();
+    }
+
+    public Standbys standbys() {
+        return transfers.standbys().orElse(Standbys.NONE);
+    }
+
+    public Optional<Standby> standby() {
+        return standbys().current();
+    }
+
+    public Optional<Standby.Round> runningRound() {
+        return standby().map(Standby::round).filter(Standby.Round::isRunning);
     }
 
     /// Whether a transfer needs all its tasks to be stopped.
@@ -336,15 +349,15 @@ public record Volume(
 
     /// Whether its owner may pause its tasks at any moment.
     public boolean mayPause() {
-        return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent();
+        return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent() || runningRound().isPresent();
     }
 
-    /// The nodes that get orders about it: its owner, former owners, and a transfer's target.
+    /// The nodes that get orders about it: its owner, former owners, a transfer's target, and those of standbys.
     public List<Id<Node>> nodes() {
         return Stream.of(
                         owner().stream(),
                         home.former().stream().map(PreviousOwner::node),
-                        transfer().stream().map(Transfer::target))
+                        transfer().stream().map(Transfer::target), standbys().all().map(Standby::node))
                 .flatMap(each -> each)
                 .distinct()
                 .toList();
@@ -369,11 +382,25 @@ public record Volume(
     public Volume handedOver(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
         Home next = home.next(Optional.of(target), done.id(), done.backup().isEmpty());
-        return at(next, condition.sizeBytes()).transferEnded("", now);
+        return at(next, condition.sizeBytes())
+                .withStandbys(standbys().following(next.node(), done.backup().isEmpty()))
+                .transferEnded("", now);
+    }
+
+    /// The copy of its standby becomes the volume. The previous owner keeps its own under another name.
+    ///
+    /// @param request the id of the user's request; empty if the leader has decided
+    public Volume takenOver(Node target, String request, Instant now) {
+        Standby used = standby().orElseThrow();
+        var takeover = new Standby.Takeover(
+                now, used.copy().orElseThrow().at(), home.hostname(), target.hostname(), request.isEmpty());
+        return at(home.next(Optional.of(target), used.id(), false), condition.sizeBytes())
+                .withStandbys(new Standbys(Optional.empty(), standbys().previous(), Optional.of(takeover)))
+                .transferEnded(new Outcome(request.isEmpty() ? used.id() : request, now, "", target.id().value()));
     }
 
     private Volume at(Home next, long sizeBytes) {
-        return withHome(next).withCondition(new Condition(State.EXPECTED, sizeBytes, ""));
+        return withHome(next).withCondition(new Condition(State.EXPECTED, sizeBytes, "")).withStandbys(standbys().following(next.node(), false));
     }
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
@@ -408,7 +435,7 @@ public record Volume(
     }
 
     public Volume withTransfer(Transfer next) {
-        return withTransfers(new Transfers(Optional.of(next), transfers.last()));
+        return withTransfers(new Transfers(Optional.of(next), transfers.last(), transfers.standbys()));
     }
 
     /// @param error empty if the transfer has succeeded
@@ -418,7 +445,16 @@ public record Volume(
     }
 
     public Volume transferEnded(Outcome outcome) {
-        return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome)));
+        return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome), transfers.standbys()));
+    }
+
+    public Volume withStandby(Standby next) {
+        return withStandbys(standbys().with(next));
+    }
+
+    public Volume withStandbys(Standbys next) {
+        Optional<Standbys> stored = next.equals(Standbys.NONE) ? Optional.empty() : Optional.of(next);
+        return withTransfers(new Transfers(transfers.current(), transfers.last(), stored));
     }
 
     private Volume withTransfers(Transfers next) {

@@ -3,18 +3,20 @@ package io.panal.core.sharing;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
+import java.util.Optional;
 
 /// Decides which images a node may fetch from other nodes.
 final class Entitlement {
     private Entitlement() {}
 
     /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
-    /// volume of such a task, or checks its backup. A manager needs all for the swarm's backup.
+    /// volume of such a task, keeps its standby, or checks its backup. A manager needs all for the swarm's backup.
     static boolean covers(View view, Id<Node> node, String image) {
         return view.tasksOn(node).stream()
                         .anyMatch(task -> isToCome(task)
@@ -23,6 +25,7 @@ final class Entitlement {
                         .filter(volume -> volume.transfer()
                                         .filter(transfer -> transfer.target().equals(node))
                                         .isPresent()
+                                || volume.standby().map(Standby::node).equals(Optional.of(node))
                                 || volume.backups().current().isPresent())
                         .flatMap(volume -> VolumeClaims.users(volume.name(), view).stream())
                         .anyMatch(service -> isOf(view.revisions().require(service.revision()), image))

@@ -18,6 +18,18 @@ public final class UnclaimedVolumes {
     private final Map<Id<Node>, Map<String, Volume.Content>> byNode = new TreeMap<>();
     private final Map<String, Set<Id<Node>>> byName = new LinkedHashMap<>();
 
+    private final Map<Id<Node>, Long> freeBytes = new TreeMap<>();
+
+    /// Notes the room that a node has for more volumes.
+    public void measured(Id<Node> node, long bytes) {
+        freeBytes.put(node, bytes);
+    }
+
+    /// True also if the node has not said.
+    public boolean hasRoom(Id<Node> node, long bytes) {
+        return freeBytes.getOrDefault(node, Long.MAX_VALUE) > bytes;
+    }
+
     /// Replaces what is known about a node. It stays known while the node is down.
     public void reported(Id<Node> node, Map<String, Volume.Content> volumes) {
         for (String previous : byNode.getOrDefault(node, Map.of()).keySet()) {

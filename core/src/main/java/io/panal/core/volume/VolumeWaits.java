@@ -3,6 +3,7 @@ package io.panal.core.volume;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import java.util.List;
@@ -35,6 +36,10 @@ public final class VolumeWaits {
     }
 
     private static String lost(Volume volume, String what) {
+        if (volume.standby().flatMap(Standby::copy).isPresent()) {
+            return "volume %1$s %2$s start its standby with `panal volume takeover %1$s`"
+                    .formatted(volume.name(), what.formatted(volume.home().hostname()));
+        }
         return "volume %1$s %2$s restore a backup with `panal volume restore %1$s`, or give the data up with `panal volume forget %1$s`"
                 .formatted(volume.name(), what.formatted(volume.home().hostname()));
     }

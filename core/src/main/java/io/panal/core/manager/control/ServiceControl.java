@@ -59,7 +59,7 @@ final class ServiceControl {
     private static Response stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
         Optional<String> reason =
-                ScaleChecks.refusal(service, before).or(() -> VolumeChecks.refusal(service, before, unclaimed));
+                ScaleChecks.refusal(service, before).or(() -> VolumeChecks.refusal(service, before, unclaimed)).or(() -> StandbyChecks.refusal(service, revision.fresh(), turn, unclaimed));
         if (reason.isPresent()) {
             return Responses.invalid(reason.get());
         }

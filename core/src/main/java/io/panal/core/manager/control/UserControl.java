@@ -111,7 +111,7 @@ final class UserControl {
     /// The others can bring in another volume's data, or send this one's elsewhere.
     private static boolean isForDeployers(VolumeRequest request) {
         return switch (request) {
-            case VolumeRequest.Move _, VolumeRequest.Cancel _, VolumeRequest.Remove _ -> true;
+            case VolumeRequest.Move _, VolumeRequest.TakeOver _, VolumeRequest.Cancel _, VolumeRequest.Remove _ -> true;
             case VolumeRequest.BackUp backup -> backup.repository().isEmpty();
             case VolumeRequest.Verify check -> check.repository().isEmpty();
             case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _ -> false;

@@ -75,7 +75,7 @@ final class VolumeChecks {
     }
 
     static List<String> warnings(Service service, View view) {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(StandbyChecks.warnings(service));
         LabelChecks.conflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
         view.services().find(service.id()).ifPresent(previous -> warnings.addAll(partings(previous, service, view)));

@@ -4,6 +4,7 @@ import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
+import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -11,6 +12,7 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class VolumeControl {
             case VolumeRequest.BackUp backup -> backUp(volume, backup, turn);
             case VolumeRequest.Adopt adopt -> adopt(volume, adopt, turn);
             case VolumeRequest.Verify verify -> verify(volume, verify, turn);
+            case VolumeRequest.TakeOver takeover -> takeOver(volume, takeover, turn);
             case VolumeRequest.Cancel _ -> cancel(volume, turn);
             case VolumeRequest.Forget(long epoch) -> forget(volume, epoch, turn);
             case VolumeRequest.Remove _ -> remove(volume, turn);
@@ -239,13 +242,31 @@ final class VolumeControl {
         return Responses.done(volume.id());
     }
 
+    private static Response takeOver(Volume volume, VolumeRequest.TakeOver takeover, Turn turn) {
+        if (knows(volume, takeover.id())) {
+            return begun(takeover.id());
+        }
+        if (volume.home().epoch() != takeover.epoch()) {
+            return changedMeanwhile(volume);
+        }
+        Optional<String> reason = Takeovers.refusal(volume, turn.view());
+        if (reason.isPresent()) {
+            return new Response.Conflict(reason.get());
+        }
+        Takeovers.commit(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
+        return begun(takeover.id());
+    }
+
+    private static Response changedMeanwhile(Volume volume) {
+        return new Response.Conflict("volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
+    }
+
     private static Response forget(Volume volume, long epoch, Turn turn) {
         if (volume.transfer().isPresent() || volume.owner().isEmpty()) {
             return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
         }
         if (volume.home().epoch() != epoch) {
-            return new Response.Conflict(
-                    "volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
+return changedMeanwhile(volume);
         }
         turn.put(volume.givenUp());
         return Responses.done(volume.id());

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.util.List;
@@ -74,6 +75,13 @@ public sealed interface VolumeRequest {
     ///
     /// @param epoch the epoch that the user has seen
     record Forget(long epoch) implements VolumeRequest {}
+
+    /// Makes its standby the volume, and so for all volumes that share a task with it.
+    ///
+    /// @param id the id of its outcome
+    /// @param epoch the epoch that the user has seen
+    @Since("0.3.0")
+    record TakeOver(String id, long epoch) implements VolumeRequest {}
 
     /// Deletes it with its files.
     record Remove() implements VolumeRequest {}

@@ -8,6 +8,7 @@ import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
@@ -34,8 +35,7 @@ final class VolumeOrders {
     static List<VolumeOrder> of(Id<Node> node, Orders.Common common) {
         View view = common.view();
         return view.volumesOn(node).stream()
-                .flatMap(volume -> Stream.concat(
-                                custody(volume, node, common).stream(), reception(volume, node, common).stream())
+                .flatMap(volume -> Stream.of(custody(volume, node, common).stream(), reception(volume, node, common).stream(), standbys(volume, node, view)).flatMap(roles -> roles)
                         .map(role -> new VolumeOrder(
                                 volume.id(),
                                 volume.name(),
@@ -72,8 +72,25 @@ final class VolumeOrders {
                         .map(move ->
                                 new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
                 volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
-                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))),
-                Optional.empty());
+                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))), volume.standby().map(standby -> new VolumeOrder.ServeStandby(standby.id(), standby.node(), round(volume))));
+    }
+
+    private static long round(Volume volume) {
+        return volume.runningRound().map(Standby.Round::number).orElse(0L);
+    }
+
+    private static Stream<VolumeOrder.Role> standbys(Volume volume, Id<Node> node, View view) {
+        return Stream.concat(
+                volume.standby().stream()
+                        .filter(standby -> standby.node().equals(node))
+                        .map(standby -> new VolumeOrder.KeepStandby(
+                                standby.id(),
+                                round(volume),
+                                standby.round().isRunning() ? owner(volume, view) : Optional.empty(),
+                                images(volume, view))),
+                volume.standbys().previous().stream()
+                        .filter(standby -> standby.node().equals(node) && standby.copy().isEmpty())
+                        .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
     private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.Common common) {
@@ -191,10 +208,13 @@ final class VolumeOrders {
     private static Optional<VolumeOrder.Source> source(Volume volume, Volume.Transfer transfer, View view) {
         return transfer.backup()
                 .map(backup -> source(backup, view))
-                .or(() -> volume.owner()
-                        .flatMap(view.nodes()::find)
-                        .map(owner -> new VolumeOrder.FromNode(
-                                owner.id(), owner.status().addr(), owner.transferPort())));
+                .or(() -> owner(volume, view));
+    }
+
+    private static Optional<VolumeOrder.FromNode> owner(Volume volume, View view) {
+        return volume.owner()
+                .flatMap(view.nodes()::find)
+                .map(owner -> new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
     }
 
     private static VolumeOrder.Source source(Volume.Backup backup, View view) {

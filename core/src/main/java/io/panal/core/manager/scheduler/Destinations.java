@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Chooses nodes for volumes, with regard to all services that must run where they are.
 public final class Destinations {
@@ -20,9 +21,14 @@ public final class Destinations {
 
     /// Why the group's services cannot run on a node; empty if they can.
     public static Optional<String> refusal(VolumeClaims.Group group, Node node, View view) {
+        String cure = Filters.takesTasks(node) ? ": choose another node, or change the service" : ": choose another node";
+        return obstacle(group, node, view).map(reason -> reason + cure);
+    }
+
+    /// The same without advice.
+    public static Optional<String> obstacle(VolumeClaims.Group group, Node node, View view) {
         if (!Filters.takesTasks(node)) {
-            return Optional.of(
-                    "node %s %s: choose another node".formatted(node.hostname(), NodeSuitability.unavailable(node)));
+            return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailable(node)));
         }
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {
@@ -30,7 +36,7 @@ public final class Destinations {
             Optional<String> reason = NodeSuitability.clause(
                     need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
             if (reason.isPresent()) {
-                return Optional.of("service %s cannot run on %s, which %s: choose another node, or change the service"
+                return Optional.of("service %s cannot run on %s, which %s"
                         .formatted(service.spec().name(), node.hostname(), reason.get()));
             }
             load = load.moved(need.reserved(), 1, 1);
@@ -47,13 +53,31 @@ public final class Destinations {
         return among(view.nodes().all(), group, avoided, view);
     }
 
-    static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
-        List<Volume> volumes = group.volumes(view);
+    /// The best node for a group's standby: one that has few volumes and standbys, and runs few tasks.
+    ///
+    /// @return empty if no admitted node suits all its services
+    public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
+        Map<Id<Node>, Integer> members = members(group, view);
+        return view.nodes().all().stream()
+                .filter(node -> isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
+                .min(Comparator.comparing(Node::isImpaired)
+                        .thenComparing(node -> members.getOrDefault(node.id(), 0))
+                        .thenComparing(node -> view.volumesOn(node.id()).size())
+                        .thenComparing(node -> view.loads().of(node.id()).tasks()));
+    }
+
+    private static Map<Id<Node>, Integer> members(VolumeClaims.Group group, View view) {
         Map<Id<Node>, Integer> members = new TreeMap<>();
         group.services().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
                 .forEach(service -> Members.byNode(service, view)
                         .forEach((node, count) -> members.merge(node, count, Integer::sum)));
+        return members;
+    }
+
+    static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
+        List<Volume> volumes = group.volumes(view);
+        Map<Id<Node>, Integer> members = members(group, view);
         return nodes.stream()
                 .filter(node -> refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(
@@ -66,7 +90,7 @@ public final class Destinations {
 
     private static long arriving(Node node, View view) {
         return view.volumesOn(node.id()).stream()
-                .filter(volume -> volume.transfer().isPresent() && !volume.isOwnedBy(node.id()))
+                .filter(volume -> volume.transfer().map(Volume.Transfer::target).equals(Optional.of(node.id())))
                 .count();
     }
 }

@@ -5,6 +5,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
@@ -169,10 +170,10 @@ public final class DisruptionBudget {
         if (!isHere || !volume.mayPause()) {
             return Optional.empty();
         }
-        Absence paused = absence(task, "which a backup may pause", true);
-        return volume.backups()
-                .current()
-                .map(run -> new Absence(paused.phrase(), run.startedAt(), true, paused.node()));
+        Optional<Instant> round = volume.runningRound().map(Standby.Round::startedAt);
+        Absence paused = absence(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
+        return round.or(() -> volume.backups().current().map(Volume.Run::startedAt))
+                .map(since -> new Absence(paused.phrase(), since, true, paused.node()));
     }
 
     private Absence unready(Task task) {

@@ -3,9 +3,11 @@ package io.panal.core.manager.volumes;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.scheduler.Members;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -15,6 +17,7 @@ import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Begins moves and restores, and takes them from phase to phase.
 public final class Transfers {
@@ -137,16 +140,21 @@ public final class Transfers {
     /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
     public static Optional<String> leftBehind(VolumeClaims.Group group, Volume volume) {
         return group.services().stream()
-                .flatMap(service -> service.spec().mounts().stream()
-                        .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
-                        .map(mount ->
+                .flatMap(service -> writtenPaths(service).map(path ->
                                 "service %1$s also writes to %2$s on %3$s, which would stay behind: make it a named volume; or copy it yourself, and run `panal volume move --force %4$s NODE`"
                                         .formatted(
                                                 service.spec().name(),
-                                                mount.source(),
+                                                path,
                                                 volume.home().hostname(),
                                                 volume.name())))
                 .findFirst();
+    }
+
+    /// The directories of its host in which a service may keep data.
+    public static Stream<String> writtenPaths(Service service) {
+        return service.spec().mounts().stream()
+                .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
+                .map(ContainerSpec.Mount::source);
     }
 
     /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.

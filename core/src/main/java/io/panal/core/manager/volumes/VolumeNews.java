@@ -4,6 +4,7 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.store.View;
@@ -76,8 +77,32 @@ public final class VolumeNews {
             case VolumeReports.Failed(String work, String reason)
             when received.filter(transfer -> transfer.id().equals(work)).isPresent() ->
                 volume.transferEnded(reason, now);
+            case VolumeReports.RoundDone done ->
+                standbyOn(node, done.standby(), volume)
+                        .filter(standby -> standby.isIn(done.round()))
+                        .map(standby -> volume.withStandby(standby.renewed(done.capturedAfter(), done.pause(), now)))
+                        .orElse(volume);
+            case VolumeReports.RoundFailed failed ->
+                standbyOn(node, failed.standby(), volume)
+                        .filter(standby -> standby.isIn(failed.round()))
+                        .map(standby -> volume.withStandby(standby.failed(failed.reason(), failed.isFull())))
+                        .orElse(volume);
+            case VolumeReports.NoStandby(String id) -> withoutStandby(node, id, volume);
             case VolumeReports.News other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
         };
+    }
+
+    private static Optional<Standby> standbyOn(Id<Node> node, String id, Volume volume) {
+        return volume.standby().filter(standby -> standby.node().equals(node) && standby.id().equals(id));
+    }
+
+    private static Volume withoutStandby(Id<Node> node, String id, Volume volume) {
+        Optional<Standby> current = standbyOn(node, id, volume);
+        if (current.isEmpty()) {
+            return volume.withStandbys(volume.standbys()
+                    .without(standby -> standby.node().equals(node) && standby.id().equals(id)));
+        }
+        return current.get().copy().isEmpty() ? volume : volume.withStandby(current.get().invalidated());
     }
 
     private static Volume toldByOwner(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {

@@ -17,6 +17,7 @@ import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -29,6 +30,8 @@ public final class VolumeSteps {
     private final NavigableSet<String> open = new TreeSet<>();
     /// Volumes whose backup or move depends on a disruption budget.
     private final NavigableSet<String> disrupting = new TreeSet<>();
+
+    private final StandbySteps standbys = new StandbySteps();
 
     private Instant sweepAt = Instant.EPOCH;
     private Instant budgetsAt = Instant.EPOCH;
@@ -43,7 +46,7 @@ public final class VolumeSteps {
         if (!open.isEmpty()) {
             return Instant.EPOCH;
         }
-        return disrupting.isEmpty() || sweepAt.isBefore(budgetsAt) ? sweepAt : budgetsAt;
+        return Collections.min(List.of(sweepAt, standbys.wakeAt(), disrupting.isEmpty() ? sweepAt : budgetsAt));
     }
 
     /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
@@ -53,6 +56,7 @@ public final class VolumeSteps {
             turn.view().volumesMounted().forEach(open::add);
             sweepAt = turn.before(turn.shown().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
         }
+        open.addAll(standbys.due(turn.now()));
         if (open.isEmpty()
                 && turn.view().volumes().size() == 0
                 && turn.view().volumesMounted().findAny().isEmpty()) {
@@ -97,8 +101,13 @@ public final class VolumeSteps {
                 .isPresent();
     }
 
-    /// Runs after the services were examined, so that a row of backups cannot hold an update back for ever.
-    public void admitBackups(Turn turn) {
+    /// Runs after the services were examined, so that a row of pauses cannot hold an update back for ever.
+    public void admitPauses(Turn turn) {
+        admitBackups(turn);
+        standbys.admit(turn);
+    }
+
+    private void admitBackups(Turn turn) {
         if (disrupting.isEmpty() || budgetsAt.isAfter(turn.now())) {
             return;
         }
@@ -174,7 +183,7 @@ public final class VolumeSteps {
         }
     }
 
-    private static void examine(String name, Turn turn, UnclaimedVolumes unclaimed) {
+    private void examine(String name, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<Volume> found = view.volumeNamed(name);
         if (found.isEmpty()) {
@@ -184,6 +193,9 @@ public final class VolumeSteps {
         Volume next = found.get();
         for (Volume.PreviousOwner previous : next.home().former()) {
             next = view.nodes().find(previous.node()).isEmpty() ? next.releasedBy(previous.node()) : next;
+        }
+        if (next.transfers().standbys().isPresent()) {
+            next = next.withStandbys(next.standbys().without(standby -> view.nodes().find(standby.node()).isEmpty()));
         }
         boolean isUsed = !view.mounts().usersOf(name).isEmpty();
         if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {
@@ -203,6 +215,9 @@ public final class VolumeSteps {
             next = turn.view().volumes().require(next.id());
         }
         Transfers.drain(next, turn);
+        if (next.transfers().standbys().isPresent() || next.labels().containsKey(Label.VOLUME_STANDBY.key())) {
+            standbys.examine(turn.view().volumes().require(next.id()), turn, unclaimed);
+        }
     }
 
     /// A volume without an owner stays while services wait for one, and for a while after a restore has failed, so

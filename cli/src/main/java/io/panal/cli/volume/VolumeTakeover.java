@@ -1,0 +1,93 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Confirmation;
+import io.panal.cli.command.OneByOne;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Watch;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/// `volume takeover`.
+final class VolumeTakeover {
+    private VolumeTakeover() {}
+
+    static Subcommand command() {
+        var usage = CommandUsage.of(
+                "panal volume takeover",
+                "[OPTIONS] VOLUME",
+                "Start the services of a lost node's volume on its standby",
+                """
+                -f, --force   Do not prompt for confirmation
+                -q, --quiet   Suppress progress output
+                """,
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, VolumeTakeover::run);
+    }
+
+    private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        if (!volume.text("Standby.Refusal").isEmpty()) {
+            throw CommandFailure.because(volume.text("Standby.Refusal"));
+        }
+        // Without a standby, the leader says why not.
+        if (volume.has("Standby")) {
+            session.out().print(loss(volume, session.now()));
+            if (!arguments.isOn("force") && !Confirmation.given(session, "Are you sure you want to continue? [y/N] ")) {
+                throw CommandFailure.because("volume %s stays as it was".formatted(name));
+            }
+        }
+        new TransferWatch(session, name, Set.of(begin(volume, session)), TransferWatch.TAKEOVER, arguments.isOn("quiet")).await();
+        return 0;
+    }
+
+    static boolean isPossible(JsonObject volume) {
+        return volume.has("Standby") && volume.text("Standby.Refusal").isEmpty();
+    }
+
+    /// @return the id of its outcome
+    static String begin(JsonObject volume, Session session) throws CommandFailure, IOException {
+        RequestPath path = RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
+        return session.engine().post(path, null).text("ID");
+    }
+
+    /// Lines that say what a take-over gives up.
+    static String loss(JsonObject volume, Instant now) {
+        JsonObject standby = volume.tree("Standby");
+        String owner = volume.text("Hostname");
+        Instant copiedAt = Instant.parse(standby.text("CopiedAt"));
+        String span = standby.has("LostAt")
+                ? ": %s until it was found down".formatted(age(standby, Instant.parse(standby.text("LostAt"))))
+                : "";
+        String lines = """
+                The standby on %s has %s as of %s (%s ago).
+                What %s has written since then will be lost%s.
+                """.formatted(standby.text("Hostname"), String.join(", ", standby.texts("Volumes")),
+                        copiedAt.truncatedTo(ChronoUnit.SECONDS), age(standby, now), owner, span);
+        return standby.isTrue("IsFenced") || !standby.has("LostAt")
+                ? lines
+                : lines + "WARNING! If %s is only cut off, its tasks still run: switch it off first.\n".formatted(owner);
+    }
+
+    /// The age of a standby's copy, such as `14 s` or `3 hours`.
+    static String age(JsonObject standby, Instant now) {
+        long seconds = Math.max(0, Duration.between(Instant.parse(standby.text("CopiedAt")), now).toSeconds());
+        return seconds < 180 ? seconds + " s" : Durations.human(seconds).toLowerCase(Locale.ROOT);
+    }
+}

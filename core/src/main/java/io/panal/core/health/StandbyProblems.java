@@ -1,0 +1,194 @@
+package io.panal.core.health;
+
+import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.VolumeWaits;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+
+/// Standbys that are missing, late or too costly, and those that have taken over.
+final class StandbyProblems {
+    private static final Duration GRACE = Duration.ofSeconds(30);
+    private static final Duration FIRST_COPY_GRACE = Duration.ofMinutes(5);
+    private static final long SLOWEST_BYTES_PER_SECOND = 5_000_000;
+
+    /// Long enough for each receiver of alerts to be told. A note remains for a day.
+    private static final Duration TAKEOVER_WARNING_RETENTION = Duration.ofHours(1);
+
+    private static final Duration TAKEOVER_RETENTION = Duration.ofDays(1);
+
+    private final StandbyGroup group;
+    private final Observation seen;
+    private final String name;
+
+    private StandbyProblems(StandbyGroup group, Observation seen) {
+        this.group = group;
+        this.seen = seen;
+        name = group.origin().name();
+    }
+
+    static List<Problem> of(Observation seen) {
+        List<Problem> found = new ArrayList<>();
+        for (Volume volume : seen.view().volumes().all()) {
+            var object = new Problem.Subject("volume", volume.id().value(), volume.name());
+            volume.standbys().takeover()
+                    .filter(last -> !seen.hasLasted(last.at(), TAKEOVER_RETENTION))
+                    .ifPresent(last -> found.add(Problem.of(object, takeover(volume, last, seen))));
+            StandbyGroup.of(volume, seen.view())
+                    .filter(group -> group.origin().id().equals(volume.id()) && !group.isLost(seen.view()))
+                    .ifPresent(group -> found.addAll(new StandbyProblems(group, seen).all(object)));
+        }
+        return found;
+    }
+
+    private static Condition takeover(Volume volume, Standby.Takeover last, Observation seen) {
+        boolean isNews = last.isAutomatic() && !seen.hasLasted(last.at(), TAKEOVER_WARNING_RETENTION);
+        return new Condition(
+                Kind.VOLUMES,
+                "takeover/" + last.at().getEpochSecond(),
+                isNews ? Severity.WARNING : Severity.NOTE,
+                seen.dated(last.at()),
+                "the standby of volume %s on %s has taken over from %s, and lacks what was written there after %s"
+                        .formatted(volume.name(), last.to(), last.from(), shown(last.copiedAt(), seen)),
+                "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that"
+                        .formatted(last.from(), volume.name()));
+    }
+
+    /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
+    static Optional<String> cureOfLoss(Volume volume, Observation seen) {
+        View view = seen.view();
+        Optional<StandbyGroup> found = StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        StandbyGroup group = found.get();
+        String cure = "`panal volume takeover %s` starts its standby of %s"
+                .formatted(volume.name(), shown(group.copy().orElseThrow().at(), seen));
+        Optional<String> obstacle = Takeovers.obstacle(group, view);
+        if (obstacle.isPresent() || !group.isAutomatic() || !group.isOwnerAway(view)) {
+            return Optional.of(cure + obstacle.map(", but %s"::formatted).orElse(""));
+        }
+        String when = Takeovers.rebootWait(group).isZero()
+                ? "once the node's lease has ended"
+                : "unless the node is back within %d minutes".formatted(Takeovers.rebootWait(group).toMinutes());
+        return Optional.of(cure + Takeovers.obstacleToAuto(group, view, seen.now().plus(seen.ahead()))
+                .map(". That does not happen by itself, because %s"::formatted)
+                .orElse(". If a task needs it, that happens by itself " + when));
+    }
+
+    private List<Problem> all(Problem.Subject object) {
+        Optional<Node> missed = group.standby().map(Standby::node).flatMap(seen.view().nodes()::find).filter(NodeProblems::isMissed);
+        Optional<Condition> readiness = group.standby().isEmpty() ? missing() : unfit().or(this::late);
+        return Stream.concat(
+                        readiness.map(what -> Problem.of(object, what).following(missed)).stream(),
+                        Stream.of(group.copy().flatMap(this::cost), unfenced())
+                                .flatMap(Optional::stream)
+                                .map(what -> Problem.of(object, what)))
+                .toList();
+    }
+
+    private Optional<Condition> missing() {
+        if (group.origin().condition().state() != Volume.State.PRESENT) {
+            return Optional.empty();
+        }
+        boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view()).isPresent();
+        return Optional.of(warning(
+                "standby",
+                group.origin().meta().updatedAt(),
+                isSuited
+                        ? "is missing: no suitable node has room for %s, or a node's release is too old".formatted(Sizes.decimal(group.sizeBytes()))
+                        : "is missing: no second node suits its services",
+                isSuited ? "free a disk, or upgrade all nodes" : "start or add a node, or change the services' constraints or reservations"));
+    }
+
+    private Optional<Condition> unfit() {
+        Standby standby = group.standby().orElseThrow();
+        return seen.view().nodes().find(standby.node())
+                .flatMap(node -> Destinations.obstacle(group.group(), node, seen.view()))
+                .map(reason -> warning(
+                        "standby",
+                        standby.unfitSince().orElse(standby.round().startedAt()),
+                        "could not take over: " + reason,
+                        "remove that cause; if another node suits, it gets the standby after two minutes"));
+    }
+
+    /// A copy is late when a whole round is missing.
+    private Optional<Condition> late() {
+        Standby standby = group.standby().orElseThrow();
+        Optional<Standby.Failure> failure = standby.failure();
+        Optional<Instant> copiedAt = group.copy().map(Standby.Copy::at);
+        Instant since = copiedAt.orElse(standby.round().startedAt());
+        Duration limit = copiedAt.isPresent()
+                ? group.interval().plus(Collections.max(List.of(group.interval(), GRACE)))
+                : FIRST_COPY_GRACE.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND);
+        boolean keepsFailing = failure.filter(first -> seen.hasLasted(first.since(), GRACE)).isPresent();
+        if (!keepsFailing && !seen.hasLasted(since, limit)) {
+            return Optional.empty();
+        }
+        String state = "on %s is late, and has %s".formatted(
+                VolumeWaits.hostname(standby.node(), seen.view()),
+                copiedAt.map(at -> "the data of " + shown(at, seen)).orElse("no whole copy"));
+        if (failure.isPresent()) {
+            return Optional.of(warning("standby", failure.get().since(), state + ": " + failure.get().reason(),
+                    "remove that cause; the next round follows by itself"));
+        }
+        return Optional.of(group.isRunning()
+                ? warning("standby", since.plus(limit), state + ": its round still runs",
+                        "check both nodes' disks and the network between them, or raise " + Label.VOLUME_STANDBY)
+                : warning("standby", since.plus(limit), state + ": a move or a disruption budget holds its round back",
+                        "wait for the move, or bring the service's missing members back"));
+    }
+
+    private Optional<Condition> cost(Standby.Copy copy) {
+        long interval = group.interval().toSeconds();
+        String cure = "raise %s, put the volumes on btrfs, or let the database replicate itself".formatted(Label.VOLUME_STANDBY);
+        if (copy.pause().multipliedBy(10).compareTo(group.interval()) > 0) {
+            String cause = "pauses its services for %s, more than a tenth of its interval of %d s"
+                    .formatted(Durations.format(copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()), interval);
+            return Optional.of(warning("pause", copy.at(), cause, cure));
+        }
+        String cause = "takes %d s for a round, more than its interval of %d s".formatted(copy.took().toSeconds() + 1, interval);
+        return copy.took().compareTo(group.interval()) > 0
+                ? Optional.of(warning("pause", copy.at(), cause, cure))
+                : Optional.empty();
+    }
+
+    private Optional<Condition> unfenced() {
+        if (!group.isAutomatic() || group.group().services().stream().allMatch(service -> service.spec().isFenced())) {
+            return Optional.empty();
+        }
+        return Takeovers.unfenced(group, seen.view())
+                .map(reason -> warning("fence", group.origin().meta().updatedAt(),
+                        "would not take over by itself: " + reason,
+                        "give that service the label %s=true".formatted(Label.FENCE)));
+    }
+
+    private Condition warning(String subject, Instant stamp, String predicate, String cure) {
+        return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(name, predicate), cure)
+                .withSubject(subject)
+                .withSince(seen.dated(stamp));
+    }
+
+    private static Instant shown(Instant stamp, Observation seen) {
+        return seen.dated(stamp).truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,156 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.Transfers;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Standby;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.text.Sizes;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+
+/// Refuses a standby that the swarm could not keep.
+///
+/// Only what a request changes is judged: a service must take a new image also while its second node is away.
+final class StandbyChecks {
+    private static final int LEAST_MANAGERS = 3;
+
+    private StandbyChecks() {}
+
+    /// @param revision the service's revision, if that is new
+    static Optional<String> refusal(Service service, Optional<Revision> revision, Turn turn, UnclaimedVolumes disks) {
+        if (!hasStandby(service.spec())) {
+            return Optional.empty();
+        }
+        Optional<Service> previous = turn.view().services().find(service.id());
+        boolean isPlacedAnew = !previous.map(StandbyChecks::needs).equals(Optional.of(needs(service)));
+        Turn trial = turn.trial();
+        revision.ifPresent(trial::put);
+        trial.put(service);
+        View view = trial.view();
+        for (VolumeUse use : uses(service)) {
+            VolumeSettings asked = VolumeSettings.of(use.labels());
+            VolumeSettings stored = VolumeSettings.of(view.volumeNamed(use.name())
+                    .map(Volume::labels)
+                    .orElseGet(() -> VolumeClaims.labels(use.name(), turn.view())));
+            boolean isLost = view.volumeNamed(use.name()).flatMap(known -> StandbyGroup.of(known, view))
+                    .filter(group -> group.isLost(view)).isPresent();
+            Optional<String> reason = tooShort(use.name(), asked, stored, view)
+                    .or(() -> stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost)
+                            ? noPlace(use.name(), view, disks)
+                            : Optional.empty())
+                    .or(() -> asked.takesOverByItself() && !stored.takesOverByItself() ? fewManagers(view) : Optional.empty());
+            if (reason.isPresent()) {
+                return Optional.of("volume %s: %s".formatted(use.name(), reason.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static boolean hasStandby(ServiceSpec spec) {
+        return spec.mounts().stream().anyMatch(mount -> mount.volumeLabels().containsKey(Label.VOLUME_STANDBY.key()));
+    }
+
+    /// The first slot stands for all.
+    private static List<VolumeUse> uses(Service service) {
+        return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
+                .filter(use -> use.isPinned() && VolumeSettings.of(use.labels()).standbyInterval().isPresent())
+                .toList();
+    }
+
+    private static List<Object> needs(Service service) {
+        TaskSpec spec = service.spec().taskTemplate();
+        return List.of(
+                Constraint.of(spec),
+                spec.resources().flatMap(TaskSpec.ResourceRequirements::reservations).orElse(TaskSpec.Resources.NONE));
+    }
+
+    private static Optional<String> tooShort(String name, VolumeSettings asked, VolumeSettings stored, View view) {
+        Duration interval = asked.standbyInterval().orElseThrow();
+        if (stored.standbyInterval().filter(before -> before.compareTo(interval) <= 0).isPresent()) {
+            return Optional.empty();
+        }
+        return view.volumeNamed(name)
+                .flatMap(Volume::standby)
+                .flatMap(Standby::copy)
+                .filter(copy -> copy.took().compareTo(interval) > 0)
+                .map(copy -> "the last round of its standby took %d s, so the interval cannot be %d s: choose a longer one"
+                        .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
+    }
+
+    private static Optional<String> noPlace(String name, View view, UnclaimedVolumes disks) {
+        VolumeClaims.Group group = VolumeClaims.group(name, view);
+        List<Volume> volumes = group.volumes(view);
+        Optional<Id<Node>> first = volumes.stream()
+                .flatMap(volume -> volume.owner().stream())
+                .findFirst()
+                .or(() -> Destinations.forGroup(group, "", view).map(Node::id));
+        Predicate<Id<Node>> isSecond = node -> !first.equals(Optional.of(node));
+        if (Destinations.forStandby(group, isSecond, view).isEmpty()) {
+            String example = view.nodes().all().stream()
+                    .filter(node -> isSecond.test(node.id()))
+                    .flatMap(node -> Destinations.obstacle(group, node, view).stream())
+                    .findFirst()
+                    .orElse("the swarm has only one");
+            return Optional.of(
+                    "a standby needs a second node that suits its services, and %s. Add a node, change the service, or remove the label %s"
+                            .formatted(example, Label.VOLUME_STANDBY));
+        }
+        long bytes = volumes.stream()
+                .filter(volume -> volume.standby().isEmpty())
+                .mapToLong(volume -> volume.condition().sizeBytes())
+                .sum();
+        return Destinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view).isPresent()
+                ? Optional.empty()
+                : Optional.of("no suitable second node has room for a standby of %s: free a disk, add a node, or remove the label %s"
+                        .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
+    }
+
+    private static Optional<String> fewManagers(View view) {
+        long managers = view.nodes().all().stream().filter(Node::isManager).count();
+        return managers >= LEAST_MANAGERS
+                ? Optional.empty()
+                : Optional.of(
+                        "%s=auto needs three managers, so that two can decide when one is lost, and the swarm has %d: run `docker node promote NODE`, or remove the label"
+                                .formatted(Label.VOLUME_TAKEOVER, managers));
+    }
+
+    /// What a standby will not do although the user may expect it.
+    static List<String> warnings(Service service) {
+        List<String> warnings = new ArrayList<>();
+        List<VolumeUse> uses = uses(service);
+        for (VolumeUse use : uses) {
+            VolumeSettings settings = VolumeSettings.of(use.labels());
+            Duration usual = settings.standbyInterval().orElseThrow().plusMinutes(1);
+            settings.settings().find(Label.VOLUME_TAKEOVER_LOSS)
+                    .filter(loss -> loss.compareTo(usual) < 0)
+                    .ifPresent(_ -> warnings.add(
+                            "the standby of volume %s may be %d s old when the fence lets it take over, and then waits for you: raise %s"
+                                    .formatted(use.name(), usual.toSeconds(), Label.VOLUME_TAKEOVER_LOSS)));
+        }
+        if (!uses.isEmpty()) {
+            Transfers.writtenPaths(service).forEach(path -> warnings.add(
+                    "service %s also writes to %s of its node, which the standby lacks: make it a named volume"
+                            .formatted(service.spec().name(), path)));
+        }
+        return warnings;
+    }
+}

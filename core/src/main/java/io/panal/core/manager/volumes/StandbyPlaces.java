@@ -1,0 +1,101 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.UnclaimedVolumes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+
+/// Gives each group of volumes one standby, on a node that could take over.
+final class StandbyPlaces {
+    /// A reboot of the standby's node is no reason to copy everything again.
+    private static final Duration UNFIT_TIMEOUT = Duration.ofMinutes(2);
+
+    private StandbyPlaces() {}
+
+    /// The group's volumes with their standby.
+    static List<Volume> placed(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
+        View view = turn.view();
+        Optional<Standby> present = group.standby();
+        if (group.isLost(view)) {
+            return fallback(group, view).orElseGet(() -> joined(group, present, turn));
+        }
+        boolean stays = present.isPresent()
+                && present.flatMap(Standby::unfitSince).stream()
+                        .allMatch(since -> turn.dated(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
+        return joined(group, stays ? present : chosen(group, turn, disks).or(() -> present), turn);
+    }
+
+    private static Optional<Standby> chosen(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
+        View view = turn.view();
+        Optional<Id<Node>> unfit = group.standby().map(Standby::node);
+        return Destinations.forStandby(
+                        group.group(),
+                        node -> !node.equals(group.owner())
+                                && !unfit.equals(Optional.of(node))
+                                && disks.hasRoom(node, group.sizeBytes()),
+                        view)
+                .map(node -> Standby.on(node.id(), turn.newId().value(), group.origin().name(), turn.now()))
+                .filter(standby -> MixedReleases.refusal(standby, view).isEmpty());
+    }
+
+    /// Returns to a previous standby if the owner was lost before the present one was whole.
+    private static Optional<List<Volume>> fallback(StandbyGroup group, View view) {
+        if (group.copy().isPresent()) {
+            return Optional.empty();
+        }
+        for (Standby previous : group.origin().standbys().previous()) {
+            List<Volume> volumes = group.volumes().stream()
+                    .flatMap(volume -> volume.standbys().previous().stream()
+                            .filter(same -> same.id().equals(previous.id()) && same.round().equals(previous.round()))
+                            .map(volume::withStandby))
+                    .toList();
+            if (volumes.size() == group.volumes().size()
+                    && Takeovers.obstacle(new StandbyGroup(group.group(), volumes, group.interval()), view).isEmpty()) {
+                return Optional.of(volumes);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<Volume> joined(StandbyGroup group, Optional<Standby> common, Turn turn) {
+        if (common.isEmpty()) {
+            // What they have belongs to volumes from which they have parted.
+            return group.volumes().stream()
+                    .map(volume -> volume.withStandbys(volume.standbys().retired(standby -> !group.group().names().contains(standby.origin())
+                            || volume.standby().equals(Optional.of(standby)))))
+                    .toList();
+        }
+        View view = turn.view();
+        Standby standby = common.get();
+        boolean isFit = standby.failure().filter(Standby.Failure::isFull).isEmpty()
+                && view.nodes().find(standby.node())
+                        .filter(node -> Destinations.obstacle(group.group(), node, view).isEmpty())
+                        .isPresent();
+        Optional<Standby.Outage> outage = outage(group, turn);
+        return group.volumes().stream()
+                .map(volume -> volume.withStandby(volume.standby()
+                        .filter(known -> known.id().equals(standby.id()))
+                        .orElseGet(standby::invalidated)
+                        .observed(isFit, outage, turn.now())))
+                .toList();
+    }
+
+    private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
+        boolean isAnnounced = turn.view().nodes().find(group.owner())
+                .filter(node -> node.status().is(Node.Reason.SHUTTING_DOWN))
+                .isPresent();
+        return group.isOwnerAway(turn.view())
+                ? Optional.of(new Standby.Outage(turn.now(), isAnnounced))
+                : Optional.empty();
+    }
+}

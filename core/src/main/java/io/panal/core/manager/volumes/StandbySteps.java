@@ -1,0 +1,162 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.UnclaimedVolumes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+
+/// The part of a turn that concerns standbys: their nodes, their rounds, and take-overs. It remembers only when to
+/// look at a volume again.
+final class StandbySteps {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final Map<String, Instant> looks = new TreeMap<>();
+    private final NavigableSet<Look> byTime =
+            new TreeSet<>(Comparator.comparing(Look::at).thenComparing(Look::volume));
+    /// The origins of the groups whose round is due, or runs under a disruption budget.
+    private final NavigableSet<String> asking = new TreeSet<>();
+
+    private record Look(Instant at, String volume) {}
+
+    Instant wakeAt() {
+        return byTime.isEmpty() ? Instant.MAX : byTime.first().at();
+    }
+
+    /// Takes the volumes whose time has come.
+    List<String> due(Instant now) {
+        List<String> names = new ArrayList<>();
+        while (!wakeAt().isAfter(now)) {
+            names.add(byTime.removeFirst().volume());
+        }
+        names.forEach(looks::remove);
+        return names;
+    }
+
+    private void askAgain(StandbyGroup group, Instant at) {
+        String name = group.origin().name();
+        Optional.ofNullable(looks.put(name, at)).ifPresent(previous -> byTime.remove(new Look(previous, name)));
+        byTime.add(new Look(at, name));
+    }
+
+    void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
+        Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
+        if (found.isEmpty()) {
+            store(List.of(volume.withStandbys(volume.standbys().retired(_ -> true))), turn);
+            return;
+        }
+        List<Volume> placed = StandbyPlaces.placed(found.get(), turn, disks);
+        var group = new StandbyGroup(found.get().group(), placed, found.get().interval());
+        store(placed, turn);
+        if (Takeovers.isDue(group, turn)) {
+            Takeovers.commit(group, "", turn);
+        } else if (!canCopy(group, turn.view())) {
+            change(group, Standby::cancelled, turn);
+            boolean isNear = group.isOwnerAway(turn.view())
+                    && Takeovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
+            askAgain(group, turn.now().plus(isNear ? TAKEOVER_POLL_INTERVAL : RETRY_DELAY));
+        } else if (isPartial(group)) {
+            change(group, Standby::cancelled, turn);
+            askAgain(group, turn.now());
+        } else if (!group.isRunning() && nextRoundAt(group).isAfter(turn.now())) {
+            askAgain(group, nextRoundAt(group));
+        } else if (!group.isRunning() || hasBudget(group, turn.view())) {
+            asking.add(group.origin().name());
+            askAgain(group, DisruptionBudget.retryAt(turn));
+        }
+    }
+
+    /// Whether a round runs without one of the volumes, whose copy would then be of another moment.
+    private static boolean isPartial(StandbyGroup group) {
+        return group.isRunning() && group.volumes().stream().anyMatch(volume -> volume.runningRound().isEmpty());
+    }
+
+    private static boolean hasBudget(StandbyGroup group, View view) {
+        return group.volumes().stream().anyMatch(volume -> VolumeDisruptions.hasBudget(volume, view));
+    }
+
+    private static boolean canCopy(StandbyGroup group, View view) {
+        return !group.isLost(view)
+                && group.standby().map(Standby::node).flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent()
+                && group.volumes().stream()
+                        .allMatch(volume -> !volume.isHeld() && Transfers.unfinished(volume).isEmpty());
+    }
+
+    /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as long.
+    private static Instant nextRoundAt(StandbyGroup group) {
+        Standby standby = group.standby().orElseThrow();
+        Instant last = standby.round().startedAt();
+        Optional<Standby.Copy> made = group.copy().filter(copy -> copy.round() == standby.round().number());
+        if (made.isPresent()) {
+            return last.plus(Collections.max(List.of(group.interval(), made.get().took().plus(made.get().pause()))));
+        }
+        Duration failing = Duration.between(standby.failure().map(Standby.Failure::since).orElse(last), last);
+        return standby.round().number() == 0
+                ? last
+                : last.plus(Collections.min(List.of(group.interval(), failing.plus(RETRY_DELAY))));
+    }
+
+    /// Begins the rounds that are due, the longest waiting first, and ends those that a budget no longer allows.
+    void admit(Turn turn) {
+        if (asking.isEmpty()) {
+            return;
+        }
+        turn.worksForAll();
+        View view = turn.view();
+        List<StandbyGroup> groups = asking.stream()
+                .flatMap(name -> view.volumeNamed(name).flatMap(volume -> StandbyGroup.of(volume, view)).stream())
+                .filter(group -> canCopy(group, view) && isJoined(group))
+                .distinct()
+                .sorted(Comparator.comparing((StandbyGroup group) -> !group.isRunning())
+                        .thenComparing(StandbySteps::nextRoundAt))
+                .toList();
+        asking.clear();
+        var budgets = new VolumeDisruptions(turn);
+        for (StandbyGroup group : groups) {
+            if (turn.isFull()) {
+                askAgain(group, turn.now());
+            } else if (hasBudget(group, view) && !budgets.take(group.volumes())) {
+                change(group, Standby::cancelled, turn);
+            } else if (!group.isRunning()) {
+                // The time keeps the numbers growing after the swarm's state was restored from a backup.
+                long number = Math.max(group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());
+                change(group, standby -> standby.begun(number, turn.now()), turn);
+            }
+        }
+    }
+
+    private static boolean isJoined(StandbyGroup group) {
+        return group.volumes().stream().map(volume -> volume.standby().map(Standby::id)).distinct().count() == 1;
+    }
+
+    private static void change(StandbyGroup group, UnaryOperator<Standby> change, Turn turn) {
+        store(group.volumes().stream()
+                .map(volume -> volume.standby().map(change).map(volume::withStandby).orElse(volume))
+                .toList(), turn);
+    }
+
+    private static void store(List<Volume> volumes, Turn turn) {
+        View view = turn.view();
+        for (Volume volume : volumes) {
+            if (!view.volumes().require(volume.id()).standbys().equals(volume.standbys())) {
+                turn.put(volume);
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.panal.core.model;
+
+import io.panal.core.codec.Since;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// A copy of a volume on a second node, which rounds keep up to date.
+///
+/// @param id the same for all volumes that share a task, and so are copied at one moment
+/// @param origin the one of these volumes that keeps the id if they part
+/// @param round the present round, or the last one
+/// @param copy what the node has; empty until a round has succeeded
+/// @param failure why the last round has failed
+/// @param unfitSince since when its node could not take over
+/// @param outage since when the volume's owner is away
+@Since("0.3.0")
+public record Standby(
+        String id,
+        String origin,
+        Id<Node> node,
+        Round round,
+        Optional<Copy> copy,
+        Optional<Failure> failure,
+        Optional<Instant> unfitSince,
+        Optional<Outage> outage) {
+
+    /// @param number 0 before the first round
+    public record Round(long number, Instant startedAt, boolean isRunning) {}
+
+    /// @param round the number of the round that has made it
+    /// @param at it has all that was written until then
+    /// @param took the length of its round; zero for the first, which copies everything
+    /// @param pause how long that round has paused the tasks
+    public record Copy(long round, Instant at, Duration took, Duration pause) {}
+
+    /// @param since the start of the first round that has failed after a good one
+    /// @param isFull whether the node lacks room
+    public record Failure(String reason, Instant since, boolean isFull) {}
+
+    /// @param isAnnounced whether the host was shut down in order, as for a reboot
+    public record Outage(Instant since, boolean isAnnounced) {}
+
+    /// A standby has become the volume.
+    ///
+    /// @param copiedAt what was written after this time has stayed on the previous node
+    /// @param from that node's host name
+    @Since("0.3.0")
+    public record Takeover(Instant at, Instant copiedAt, String from, String to, boolean isAutomatic) {}
+
+    /// A standby that has no copy yet.
+    public static Standby on(Id<Node> node, String id, String origin, Instant now) {
+        var none = new Round(0, now, false);
+        return new Standby(id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public boolean isIn(long number) {
+        return round.isRunning() && round.number() == number;
+    }
+
+    public Standby begun(long number, Instant now) {
+        return new Standby(id, origin, node, new Round(number, now, true), copy, failure, unfitSince, outage);
+    }
+
+    /// The running round has succeeded. The node's times count only as far as they fit into the round.
+    public Standby renewed(Duration capturedAfter, Duration pause, Instant now) {
+        Duration took = Duration.between(round.startedAt(), now);
+        var next = new Copy(
+                round.number(),
+                round.startedAt().plus(within(capturedAfter, took)),
+                copy.isEmpty() ? Duration.ZERO : took,
+                within(pause, took));
+        return ended(Optional.of(next), Optional.empty());
+    }
+
+    private static Duration within(Duration time, Duration limit) {
+        if (time.isNegative()) {
+            return Duration.ZERO;
+        }
+        return time.compareTo(limit) > 0 ? limit : time;
+    }
+
+    public Standby failed(String reason, boolean isFull) {
+        Instant since = failure.map(Failure::since).orElse(round.startedAt());
+        return ended(copy, Optional.of(new Failure(reason, since, isFull)));
+    }
+
+    /// No round runs any more.
+    public Standby cancelled() {
+        return ended(copy, failure);
+    }
+
+    /// What the node has must not become the volume, until another round has succeeded.
+    public Standby invalidated() {
+        return ended(Optional.empty(), failure);
+    }
+
+    private Standby ended(Optional<Copy> whole, Optional<Failure> error) {
+        var over = new Round(round.number(), round.startedAt(), false);
+        return new Standby(id, origin, node, over, whole, error, unfitSince, outage);
+    }
+
+    /// Notes the state of both nodes, and keeps the beginning of a state that lasts.
+    public Standby observed(boolean isFit, Optional<Outage> ofOwner, Instant now) {
+        Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
+        return new Standby(id, origin, node, round, copy, failure, unfit, ofOwner.map(outage::orElse));
+    }
+}

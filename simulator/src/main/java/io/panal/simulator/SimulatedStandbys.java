@@ -1,0 +1,93 @@
+package io.panal.simulator;
+
+
+/// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own time, so
+/// that either machine can fail in between.
+final class SimulatedStandbys {
+    private final World world;
+    private final SimulatedMachine machine;
+    private final VolumeInvariants invariants;
+    private final BiConsumer<Duration, Runnable> later;
+
+    /// On the disk, by their volumes and standbys.
+    private final Map<String, Whole> copies = new TreeMap<>();
+
+    /// By their standbys and numbers; empty while they run.
+    private final Map<String, Optional<VolumeReports.News>> rounds = new TreeMap<>();
+
+    private List<VolumeOrder> orders = List.of();
+
+    record Whole(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
+
+    /// @param later runs something after a delay, unless the daemon has ended by then
+    SimulatedStandbys(World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> later) {
+        this.world = world;
+        this.machine = machine;
+        this.invariants = invariants;
+        this.later = later;
+    }
+
+    void daemonEnded() {
+        rounds.clear();
+    }
+
+    void ordered(List<VolumeOrder> next) {
+        orders = next;
+    }
+
+    boolean has(Id<Volume> volume, String standby) {
+        return copies.containsKey(volume + standby);
+    }
+
+    int count() {
+        return copies.size();
+    }
+
+    Optional<Whole> remove(Id<Volume> volume, String standby) {
+        return Optional.ofNullable(copies.remove(volume + standby));
+    }
+
+    Optional<VolumeReports.News> keep(VolumeOrder order, VolumeOrder.KeepStandby keep) {
+        String round = keep.standby() + keep.round();
+        if (keep.source().isPresent() && rounds.putIfAbsent(round, Optional.empty()) == null) {
+            Duration delay = step();
+            later.accept(delay, () -> capture(keep, delay));
+        }
+        return rounds.getOrDefault(round, Optional.empty())
+                .or(() -> has(order.volume(), keep.standby()) ? Optional.empty() : Optional.of(new VolumeReports.NoStandby(keep.standby())));
+    }
+
+    private Duration step() {
+        return world.between(100, 1500).multipliedBy(machine.slowness());
+    }
+
+    private List<VolumeOrder> ordersOf(VolumeOrder.KeepStandby keep) {
+        return orders.stream()
+                .filter(order -> order.role() instanceof VolumeOrder.KeepStandby other
+                        && other.standby().equals(keep.standby())
+                        && other.round() == keep.round())
+                .toList();
+    }
+
+    private void capture(VolumeOrder.KeepStandby keep, Duration after) {
+        SimulatedVolumes source = invariants.diskOf(keep.source().orElseThrow().node());
+        var allowed = new VolumeOrder.ServeStandby(keep.standby(), machine.id(), keep.round());
+        Map<String, Whole> journal = new TreeMap<>();
+        for (VolumeOrder order : ordersOf(keep)) {
+            source.send(order.name(), ownership -> ownership.standby().equals(Optional.of(allowed)), machine)
+                    .ifPresent(copy -> journal.put(order.volume() + keep.standby(), new Whole(copy, keep.round(), world.now())));
+        }
+        boolean isWhole = journal.size() == ordersOf(keep).size();
+        later.accept(step(), () -> {
+            boolean commits = isWhole && !ordersOf(keep).isEmpty() && !journal.isEmpty()
+                    && journal.keySet().stream().flatMap(key -> Stream.ofNullable(copies.get(key))).allMatch(old -> old.round() <= keep.round());
+            if (commits) {
+                copies.putAll(journal);
+            }
+            VolumeReports.News end = commits
+                    ? new VolumeReports.RoundDone(keep.standby(), keep.round(), after, after.dividedBy(4))
+                    : new VolumeReports.RoundFailed(keep.standby(), keep.round(), "the copy broke off", false);
+            later.accept(step(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(end)));
+        });
+    }
+}
