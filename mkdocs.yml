@@ -43,6 +43,7 @@ nav:
       - Data:
           - guides/database.md
           - guides/move-a-volume.md
+          - guides/standby.md
           - guides/galera.md
           - guides/redis.md
           - guides/back-up-a-volume.md
@@ -106,6 +107,7 @@ nav:
           - reference/guards.md
           - reference/traefik.md
           - reference/volumes.md
+          - reference/standby.md
           - reference/backups.md
           - reference/networking.md
       - Operations:

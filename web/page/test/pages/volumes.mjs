@@ -73,4 +73,16 @@ describe('volumes', () => {
         assert.notEqual(own(await until('/volumes', own))?.hostname, home);
         await page.locator('.page-section', { hasText: 'Snapshots' }).getByRole('alert').waitFor();
     });
+
+    test('a standby shows its node and age, and takes over when the files are lost', async () => {
+        await run('docker service update -d --mount-add src=volumes-data,dst=/data,volume-label=io.panal.volume.standby=5s volumes-db');
+        const owner = own(await until('/volumes', (known) => own(known)?.standby?.copiedAt))?.hostname;
+        await open('volumes/volumes-data');
+        await page.locator('.page-facts div', { hasText: 'Standby' + home }).locator('time').waitFor();
+        await run('data=$(docker volume inspect -f "{{.Mountpoint}}" volumes-data); mv $data $data.lost', owner);
+        await click('Take over');
+        await confirm('Take over');
+        await until('/volumes', (known) => own(known)?.hostname === home && own(known)?.state === 'ready');
+        await run('grep rows $(docker volume inspect -f "{{.Mountpoint}}" volumes-data)/dump', home);
+    });
 });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,17 @@ record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoClos
     }
 
     /// Returns when the stack runs.
-    void deploy(String application, String stack, Map<String, String> variables) {
+    void deploy(String application, String stack, Map<String, String> variables, String... overrides) {
         Map<String, String> environment = new HashMap<>(place.surroundings("one"));
         environment.putAll(variables);
         Path file = Path.of("../examples/apps", application, "compose.yaml")
                 .toAbsolutePath()
                 .normalize();
-        Place.here(environment, List.of("stack", "deploy", "--timeout", "8m", "-c", file.toString(), stack))
+        List<String> words = new ArrayList<>(List.of("stack", "deploy", stack, "--timeout", "8m", "-c", file.toString()));
+        for (String override : overrides) {
+            words.addAll(List.of("-c", file.resolveSibling(override).toString()));
+        }
+        Place.here(environment, words)
                 .must();
     }
 

@@ -52,7 +52,11 @@ final class CountingClient implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    private void awaitRows() {
+    List<String> acknowledged() {
+        return List.copyOf(acknowledged);
+    }
+
+    void awaitRows() {
         int expected = acknowledged.size() + 3;
         Eventually.asserted(() -> assertThat(acknowledged.size())
                 .as(() -> "rows; the last failure: "

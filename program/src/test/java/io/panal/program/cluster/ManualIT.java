@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -122,6 +123,20 @@ class ManualIT {
     }
 
     @Test
+    @Order(0)
+    void aStandbyTakesOverAndTheLastRowIsRescued() throws IOException {
+        follow("guides/standby.md", this::awaitFreshStandby, () -> place.machine("kill", "server-3").must(), () -> place.machine("start", "server-3").must());
+        Eventually.asserted(() -> assertThat(manager("volume", "ls", "-q")).isEmpty());
+    }
+
+    private void awaitFreshStandby() {
+        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", "till_db").equals("server-3")) {
+            manager("volume", "move", "till_db", "server-3");
+        }
+        place.awaitStandby(FIRST, "till_db");
+    }
+
+    @Test
     @Order(3)
     void theShopSurvivesTheLossOfItsDatabasesServer() throws IOException {
         if (!manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db").equals("server-3")) {
@@ -146,7 +161,9 @@ class ManualIT {
         return place.panal(FIRST, words).must();
     }
 
-    private void follow(String name) throws IOException {
+    /// @param scenes what the reader does before the second part of the page, and before each later one
+    private void follow(String name, Runnable... scenes) throws IOException {
+        Iterator<Runnable> next = List.of(scenes).iterator();
         Path page = Guide.page(name);
         String printed = "";
         for (String part : Files.readString(page).split("(?=" + SERVER + ")", -1)) {
@@ -158,6 +175,9 @@ class ManualIT {
             String server = first(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
             printed += place.inside(server, Guide.LONGER_WAITS + script, Duration.ofMinutes(10))
                             .must() + "\n";
+            if (next.hasNext()) {
+                next.next().run();
+            }
         }
         for (int i = 0; i < SERVERS.size(); i++) {
             String real = place.address(SERVERS.get(i));

@@ -1,5 +1,7 @@
 package io.panal.program.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.machine.MachineCommand;
@@ -15,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -213,5 +216,15 @@ final class Place implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    /// Waits until a volume's standby has all that was written before this call.
+    void awaitStandby(String manager, String volume) {
+        Instant now = Instant.now();
+        Eventually.asserted(() -> {
+            String at = panal(manager, "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume).out().strip();
+            assertThat(at).endsWith("Z");
+            assertThat(Instant.parse(at)).isAfter(now);
+        });
     }
 }

@@ -40,9 +40,9 @@ class WordPressIT {
     }
 
     /// WordPress must not ask its makers' servers.
-    private void deploy(int version) {
+    private void deploy(int version, String... overrides) {
         String settings = "define('WP_HTTP_BLOCK_EXTERNAL', true); define('DISABLE_WP_CRON', true); // " + version;
-        swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", settings));
+        swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", settings, "STANDBY", "10s"), overrides);
     }
 
     /// Each upload is a row in the database and a file in the volume.
@@ -193,5 +193,31 @@ class WordPressIT {
                 swarm.place().panal("one", "volume", "verify", "--from", "backups", "--command", check, "blog_uploads");
 
         assertThat(proof.said()).contains("is proven").doesNotContain("Warning");
+    }
+
+    @Test
+    @Order(10)
+    void itSurvivesTheLossOfItsServer() {
+        swarm.panal("node promote two three");
+        deploy(4, "standby.yaml");
+        List<String> volumes = List.of("blog_db", "blog_uploads");
+        for (String volume : volumes) {
+            if (!swarm.panal("volume inspect -f {{.Hostname}} " + volume).equals("three")) {
+                swarm.panal("volume move %s three".formatted(volume));
+            }
+        }
+        client.awaitRows();
+        List<String> copied = client.acknowledged();
+        volumes.forEach(volume -> swarm.place().awaitStandby("one", volume));
+
+        swarm.place().machine("kill", "three").must();
+        Eventually.asserted(() -> assertThat(swarm.place().panal("one", "volume", "ls", "--format", "{{.Node}}").out())
+                .hasLineCount(2)
+                .doesNotContain("three"));
+        client.awaitRows();
+
+        assertThat(uploads()).containsAll(copied);
+        assertThat(swarm.place().inside("one", "panal doctor").said()).contains("has taken over from three");
+        volumes.forEach(volume -> swarm.place().awaitStandby("one", volume));
     }
 }

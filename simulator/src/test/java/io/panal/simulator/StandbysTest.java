@@ -1,0 +1,238 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeClaims;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Standby copies and take-overs, as their users meet them.
+class StandbysTest {
+    private static final String MANUAL = "rows,io.panal.volume.standby=60s";
+    private static final String AUTO = MANUAL + ",io.panal.volume.takeover=auto";
+    private static final String WORKERS = "\"Placement\": {\"Constraints\": [\"node.role==worker\"]}";
+
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 3);
+    private final VolumeUser user = new VolumeUser(swarm);
+    private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
+
+    private String deploy(String... mounts) {
+        return user.ask(user.deploy(VolumeUser.spec("db", "db", 1, WORKERS, mounts))).toString();
+    }
+
+    private SimulatedMachine standby() {
+        Standby standby = user.volume("rows").standby().orElseThrow();
+        return swarm.machines().stream().filter(machine -> machine.id().equals(standby.node())).findFirst().orElseThrow();
+    }
+
+    private String name(SimulatedMachine machine) {
+        return swarm.view().nodes().require(machine.id()).hostname();
+    }
+
+    private void pass(int seconds) {
+        swarm.world().advance(Duration.ofSeconds(seconds));
+    }
+
+    private String panal(int status, String words) {
+        int ended = client.panal(words.split(" "));
+        String printed = client.printed();
+        assertThat(ended).as(printed).isEqualTo(status);
+        return printed;
+    }
+
+    private String problems() {
+        return user.problems().stream().map(problem -> problem.severity().name() + " " + problem.cause() + " " + problem.cure()).toList().toString();
+    }
+
+    private int copies() {
+        return swarm.machines().stream().mapToInt(machine -> swarm.volumeInvariants().diskOf(machine.id()).standbys().count()).sum();
+    }
+
+    @Test
+    void aUserLearnsWhatIsLostAndAllVolumesOfTheTaskTakeOver() {
+        deploy(MANUAL, "log");
+        SimulatedMachine owner = user.ownerOf("rows");
+        String second = name(standby());
+        assertThat(panal(0, "volume ls")).contains("STANDBY").containsPattern(second + ", \\d+ s old");
+        assertThat(panal(1, "volume takeover -f rows")).contains("which is up", "panal volume move");
+        assertThat(user.problems()).isEmpty();
+
+        swarm.crash(owner);
+        pass(600);
+        assertThat(user.places("db").getFirst()).contains("panal volume takeover");
+        assertThat(panal(1, "volume takeover rows")).contains("stays as it was");
+
+        assertThat(panal(0, "volume takeover -f rows")).contains("has log, rows as of", "will be lost", "switch it off");
+        assertThat(user.places("db")).containsExactly(second);
+        pass(30);
+        assertThat(user.volume("log").standby().flatMap(Standby::copy)).isPresent();
+    }
+
+    @Test
+    void theLeaderTakesOverBehindTheFenceAndWarns() {
+        swarm.volumeInvariants().fence("rows");
+        deploy(AUTO);
+        String second = name(standby());
+
+        HostFault.ISOLATED.apply(swarm, user.ownerOf("rows"));
+        pass(40);
+
+        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.problems()).anySatisfy(problem -> {
+            assertThat(problem.cause()).contains("has taken over");
+            assertThat(problem.follows()).isEmpty();
+        });
+        assertThat(problems()).contains("WARNING the standby");
+    }
+
+    @Test
+    void aCopyThatIsTooOldWaitsForAUser() {
+        assertThat(deploy(AUTO + ",io.panal.volume.takeover.loss=20s")).contains("then waits for you");
+        swarm.crash(user.ownerOf("rows"));
+        pass(120);
+        assertThat(problems()).contains("does not happen by itself, because its copy is older than 20s");
+        panal(0, "volume takeover -f rows");
+    }
+
+    @Test
+    void aWriterWithoutAFenceKeepsTheLeaderFromTakingOver() {
+        String shared = "files,io.panal.volume.writers=many";
+        swarm.volumeInvariants().share("files");
+        deploy(AUTO, shared);
+        user.ask(user.deploy(VolumeUser.spec("indexer", "db", 1, "", shared)));
+        assertThat(problems()).contains("service indexer writes to it without a fence");
+
+        HostFault.ISOLATED.apply(swarm, user.ownerOf("rows"));
+        pass(120);
+        assertThat(user.volume("rows").home().epoch()).isOne();
+    }
+
+    @ParameterizedTest(name = "back after {0} s: epoch {1}")
+    @CsvSource({"150, 1", "200, 2"})
+    void aRebootLosesNoRow(int seconds, long epoch) {
+        deploy(AUTO);
+        SimulatedMachine owner = user.ownerOf("rows");
+        swarm.crash(owner);
+        swarm.await(swarm.managers().getFirst(), new Command.PartNode(owner.id()));
+        pass(seconds);
+        swarm.restart(owner);
+        pass(30);
+        assertThat(user.volume("rows").home().epoch()).isEqualTo(epoch);
+        assertThat(user.places("db")).containsExactly(name(user.ownerOf("rows")));
+    }
+
+    @Test
+    void nothingTakesOverForAStoppedService() {
+        deploy(AUTO);
+        panal(0, "service scale db=0");
+        swarm.crash(user.ownerOf("rows"));
+        pass(120);
+        assertThat(user.volume("rows").home().epoch()).isOne();
+    }
+
+    @Test
+    void aLostStandbyIsAProblemAndIsReplacedAndDeleted() {
+        deploy(MANUAL);
+        SimulatedMachine first = standby();
+        swarm.crash(first);
+        pass(60);
+        assertThat(problems()).contains("could not take over: node %s is down".formatted(name(first)));
+        pass(120);
+        swarm.restart(first);
+        pass(30);
+        assertThat(standby()).isNotEqualTo(first);
+        assertThat(copies()).isOne();
+
+        deploy("rows");
+        assertThat(copies()).isZero();
+        assertThat(user.volume("rows").transfers().standbys()).isEmpty();
+    }
+
+    @Test
+    void thePreviousStandbyServesIfTheNextOneNeverBecameWhole() {
+        deploy(MANUAL);
+        SimulatedMachine first = standby();
+        SimulatedMachine owner = user.ownerOf("rows");
+        swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
+        swarm.crash(first);
+        pass(240);
+        assertThat(problems()).contains("is late, and has no whole copy: the copy broke off");
+
+        swarm.crash(owner);
+        swarm.restart(first);
+        pass(30);
+        panal(0, "volume takeover -f rows");
+        assertThat(user.places("db")).containsExactly(name(first));
+    }
+
+    @Test
+    void aRecoveryUsesTheStandby() {
+        deploy(MANUAL, "log");
+        String second = name(standby());
+        swarm.crash(user.ownerOf("rows"));
+        pass(30);
+        assertThat(panal(0, "swarm recover -f")).contains("The standby on " + second);
+        assertThat(user.places("db")).containsExactly(second);
+    }
+
+    @Test
+    void membersArePausedOneAtATimeAndStillUpdated() {
+        String mount = "m-{{.Task.Slot}},io.panal.volume.standby=5s";
+        for (String image : List.of("db:1", "db:2")) {
+            swarm.await(swarm.managers().getFirst(), user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
+            for (int second = 0; second < 90; second++) {
+                pass(1);
+                assertThat(swarm.view().volumes().all().stream().filter(volume -> volume.mayPause()
+                        && VolumeClaims.mounting(volume, swarm.view()).stream().anyMatch(task -> task.isDesired() && task.status().isReady()))).hasSizeLessThan(2);
+            }
+        }
+        assertThat(user.live("db")).hasSize(3).allMatch(task -> swarm.view().revisionOf(task).imageName().equals("db:2"));
+        assertThat(problems()).doesNotContain("late");
+    }
+
+    @ParameterizedTest(name = "{4}")
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | 0 | 1 | 60s                               | the swarm has only one
+            3 | 1 | 1 | 60s                               | does not meet node.role==worker
+            2 | 2 | 1 | 60s,io.panal.volume.takeover=auto | needs three managers
+            1 | 2 | 1 | 1s                                | choose 5s or more
+            1 | 2 | 2 | 60s                               | only a pinned volume has a standby
+            """)
+    void aPromiseThatCannotHoldIsRefused(int managers, int workers, int replicas, String labels, String reason) {
+        var small = new VolumeUser(SimulatedSwarm.of(new World(1), managers, workers));
+        var spec = VolumeUser.spec("db", "db", replicas, workers == 0 ? "" : WORKERS, "rows,io.panal.volume.standby=" + labels);
+        assertThat(small.ask(small.deploy(spec)).toString()).contains(reason);
+        assertThat(small.swarm().view().serviceNamed("db")).isEmpty();
+    }
+
+    @Test
+    void aStandbyWithoutRoomIsRefused() {
+        deploy("rows");
+        swarm.machines().forEach(machine -> swarm.volumeInvariants().diskOf(machine.id()).leaveFree(0));
+        pass(1);
+        assertThat(deploy(MANUAL)).contains("no suitable second node has room");
+    }
+
+    @Test
+    void aSlowRoundIsAProblemAndRefusesAShorterInterval() {
+        deploy("rows,io.panal.volume.standby=6s");
+        standby().slowDown(30);
+        pass(400);
+        assertThat(problems()).contains("more than a tenth of its interval");
+        assertThat(deploy("rows,io.panal.volume.standby=5s")).contains("the interval cannot be 5 s");
+    }
+
+    @Test
+    void aServiceTakesANewImageWhileNoSecondNodeIsUp() {
+        deploy(MANUAL);
+        swarm.machines().subList(3, 6).stream().filter(machine -> !machine.equals(user.ownerOf("rows"))).forEach(swarm::crash);
+        pass(30);
+        panal(0, "service update --no-resolve-image --image db:2 db");
+    }
+}
