@@ -107,6 +107,7 @@ nav:
           - reference/guards.md
           - reference/traefik.md
           - reference/volumes.md
+          - reference/fence.md
           - reference/standby.md
           - reference/backups.md
           - reference/networking.md

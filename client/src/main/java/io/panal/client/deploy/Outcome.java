@@ -3,8 +3,9 @@ package io.panal.client.deploy;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.core.access.Operation;
 import io.panal.core.access.Operation.Verb;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Label;
 import io.panal.core.model.PortConfig;
 import io.panal.core.route.GuardChanges;
 import java.io.IOException;
@@ -39,7 +40,7 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
         }
     }
 
-    /// What the daemon says about guards and the addresses of ports. [VolumeNotes] has told its other warnings.
+    /// What the daemon says about guards, fences and the addresses of ports. [VolumeNotes] has told the rest.
     List<String> warnings() {
         List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
                 .map(port -> PortConfig.addressIn(port.text("Name")))
@@ -47,9 +48,14 @@ record Outcome(DeploymentStep step, JsonObject response, Optional<IOException> f
                 .toList();
         return response.texts("Warnings").stream()
                 .filter(warning -> warning.startsWith(GuardChanges.WARNING)
+                        || isOfFence(warning)
                         || addresses.stream().anyMatch(warning::contains))
-                .map(warning -> "Warning: " + step.subject() + ": " + warning)
+                .map(warning -> "Warning: " + (isOfFence(warning) ? "" : step.subject() + ": ") + warning)
                 .toList();
+    }
+
+    private static boolean isOfFence(String warning) {
+        return warning.contains(Label.FENCE.key());
     }
 
     Optional<FailureKind> trouble() {

@@ -13,6 +13,7 @@ import io.panal.core.agent.NodeLeases;
 import io.panal.core.fence.Fences;
 import io.panal.core.fence.LeaseGrant;
 import io.panal.core.fence.LeaseRequest;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
 import io.panal.kernel.system.Interrupts;
@@ -47,6 +48,7 @@ public final class TaskFences implements AutoCloseable {
     private Consumer<LeaseRequest> leader = _ -> {};
     private Duration requestAt = Duration.ZERO;
     private String lastFailure = "";
+    private volatile boolean hasUntoldLapse;
     private boolean isRunning;
     private boolean isClosed;
 
@@ -89,6 +91,7 @@ public final class TaskFences implements AutoCloseable {
 
     /// Call it before the agent gets these orders.
     public synchronized void ordered(List<Assignment> orders) {
+        hasUntoldLapse = false;
         if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
             return;
         }
@@ -253,10 +256,12 @@ public final class TaskFences implements AutoCloseable {
             for (Path group : guardOf(task).groups) {
                 LeaseWatcher.kill(group);
             }
+            boolean isOrdered = !leases.abandoned(watcher.now()).contains(task);
             leases.ended(task);
             lift(task);
             // Its program may have given up without a network, before the watcher came.
-            if (lease.isOver(watcher.now())) {
+            if (lease.isOver(watcher.now()) && isOrdered) {
+                hasUntoldLapse = true;
                 watcher.noteLapse(task);
             }
         });
@@ -270,7 +275,21 @@ public final class TaskFences implements AutoCloseable {
     /// The event for a task's end: the usual one, unless its fence is the cause.
     public AgentEvent explained(Id<Task> task, AgentEvent usual) {
         boolean hasSucceeded = usual instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
-        return !hasSucceeded && hasLapsed(task) ? new AgentEvent.Lapsed(task) : usual;
+        if (hasSucceeded || !hasLapsed(task)) {
+            return usual;
+        }
+        if (usual instanceof AgentEvent.Exited) {
+            LOG.log(Level.WARNING, () -> "a fenced task has ended with its lease task=" + task);
+        }
+        return new AgentEvent.Lapsed(task);
+    }
+
+    /// Says why tasks have ended, for as long as no leader can.
+    public List<Condition> conditions() {
+        String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s".formatted(Fences.LEASE.toSeconds());
+        return hasUntoldLapse
+                ? List.of(Condition.note(Condition.Kind.SERVICES, cause, "a leader with a quorum starts them again").withSubject("fence"))
+                : List.of();
     }
 
     /// The task's containers are gone.

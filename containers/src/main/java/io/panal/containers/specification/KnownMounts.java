@@ -2,7 +2,9 @@ package io.panal.containers.specification;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.Hashes;
+import io.panal.core.fence.FenceWarnings;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.VolumeUse;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.MountProbes;
@@ -45,6 +47,15 @@ public record KnownMounts(Volumes volumes) {
             }
         }
         return hasLocalData;
+    }
+
+    /// Warns of a service's binds that are shares on this host, and so probably on the others. It asks no file system.
+    public static List<String> warnings(Optional<ServiceSpec> spec) throws IOException {
+        if (spec.isEmpty() || spec.get().mounts().isEmpty()) {
+            return List.of();
+        }
+        MountTable table = MountTable.read();
+        return FenceWarnings.ofBinds(spec.get(), path -> table.under(Path.of(path).normalize()).map(MountTable.Mount::type).orElse("")).stream().toList();
     }
 
     /// A volume that exists keeps its own, whatever the mount says.

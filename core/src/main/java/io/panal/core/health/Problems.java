@@ -42,6 +42,7 @@ public final class Problems {
         all.addAll(checked(Kind.PEERS, Problems::peers, seen));
         all.addAll(checked(Kind.SERVICES, ServiceProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
+        all.addAll(checked(Kind.SERVICES, FenceProblems::of, seen));
         all.addAll(checked(Kind.SERVICES, MemberProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
         all.addAll(checked(Kind.VOLUMES, StandbyProblems::of, seen));

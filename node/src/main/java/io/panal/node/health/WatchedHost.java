@@ -53,7 +53,8 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 () -> Stream.of(
                                 runtime.look(),
                                 paused(pauses).toList(),
-                                containers.forwarders().conditions())
+                                containers.fences().conditions(),
+containers.forwarders().conditions())
                         .flatMap(List::stream)
                         .toList());
         checks.put(Kind.VOLUMES, disks::mounts);

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.access.ServiceBindings;
+import io.panal.core.fence.FenceWarnings;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
@@ -8,12 +9,12 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.LabelErrors;
-import io.panal.core.model.PortConfig;
 import io.panal.core.model.PortConfig.PublishMode;
-import io.panal.core.model.Service;
+import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service.JobStatus;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.route.GuardChanges;
@@ -66,6 +67,7 @@ final class ServiceControl {
         revision.fresh().ifPresent(turn::put);
         turn.put(service);
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(service, before));
+        FenceWarnings.of(service.spec(), before, unclaimed).ifPresent(warnings::add);
         LabelErrors.of(service.spec()).forEach(error -> warnings.add(error.message()));
         warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
         warnings.addAll(RouteControl.warnings(service.spec(), before));

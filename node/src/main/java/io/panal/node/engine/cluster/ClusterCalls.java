@@ -1,5 +1,6 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.containers.specification.KnownMounts;
 import io.panal.core.access.Operation;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
@@ -7,6 +8,7 @@ import io.panal.core.api.ChangedFields;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.PortConfig;
@@ -22,6 +24,7 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -162,7 +165,8 @@ public final class ClusterCalls {
         }
         caller.submits(ChangedFields.of(command, view));
         Optional<User> user = caller.limited();
-        List<String> warnings = digests.warnings(command, view);
+        List<String> warnings = new ArrayList<>(digests.warnings(command, view));
+warnings.addAll(KnownMounts.warnings(MixedReleases.spec(command)));
         return warned(
                 warned(
                         swarm.submit(

@@ -1,0 +1,83 @@
+package io.panal.core.fence;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Label;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/// What a deployment says about a fence, or about the lack of one. Each sentence names the label.
+public final class FenceWarnings {
+    private static final Pattern SHARED_TYPE = Pattern.compile(
+            "(fuse\\.)?(nfs4?|cifs|smb3|ceph|ceph-fuse|glusterfs|lustre|gfs2|ocfs2|beegfs|9p|virtiofs|sshfs|rclone|s3fs|juicefs|seaweedfs|mfs|moosefs|davfs)");
+    private static final Pattern ONE_NODE = Pattern.compile("\\s*node\\.(id|hostname)\\s*==.*");
+    private static final List<String> UNSHARED_TYPES = List.of("", "none", "tmpfs", "ramfs", "overlay");
+
+    private FenceWarnings() {}
+
+    public static Optional<String> of(ServiceSpec spec, View view, UnclaimedVolumes unclaimed) {
+        if (spec.isFenced()) {
+            return Optional.of(price(spec, view));
+        }
+        return unfenced(spec, mount -> hasSharedOptions(mount)
+                        || (mount.type().equals("volume") && VolumeUse.driverOptions(mount).isEmpty() && unclaimed.isShared(mount.source(), view)))
+                .map(FenceWarnings::withCure);
+    }
+
+    /// For the host's paths that a service binds, which only a host can judge.
+    ///
+    /// @param typeOf gives the type of the file system on which an absolute path lies
+    public static Optional<String> ofBinds(ServiceSpec spec, UnaryOperator<String> typeOf) {
+        return unfenced(spec, mount -> (mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(VolumeUse.driverOptions(mount)))
+                        .filter(path -> path.matches("/[^\\x00]*") && SHARED_TYPE.matcher(typeOf.apply(path)).matches())
+                        .isPresent())
+                .map(FenceWarnings::withCure);
+    }
+
+    private static String price(ServiceSpec spec, View view) {
+        boolean isStartFirst = spec.updateConfig().filter(update -> update.order() == ServiceSpec.Order.START_FIRST).isPresent();
+        return "service %s is fenced (%s): without a quorum of managers, its tasks stop after %d s%s%s"
+                .formatted(
+                        spec.name(),
+                        spec.settings().value(Label.FENCE) ? Label.FENCE.key() : "its volume's take-over implies " + Label.FENCE.key(),
+                        Fences.LEASE.toSeconds(),
+                        view.managers().size() < 3 ? ". This swarm loses its quorum with any manager: use three" : "",
+                        isStartFirst ? ". It is updated stop-first, not start-first" : "");
+    }
+
+    private static String withCure(String danger) {
+        return "%s. Give the service the label %s=true, or false if two writers do no harm".formatted(danger, Label.FENCE.key());
+    }
+
+    /// The danger, if the only task of a service without the label writes to shared storage, and can change its node.
+    public static Optional<String> unfenced(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
+        if (spec.replicas() != 1
+                || spec.mounts().isEmpty()
+                || spec.isFenced()
+                || spec.labels().containsKey(Label.FENCE.key())
+                || spec.scalePolicy().filter(policy -> policy.max() > 1).isPresent()
+                || spec.taskTemplate().placement().stream().flatMap(placement -> placement.constraints().stream()).anyMatch(ONE_NODE.asMatchPredicate())) {
+            return Optional.empty();
+        }
+        return spec.mounts().stream()
+                .filter(mount -> !mount.readOnly() && !VolumeUse.allowsWriters(mount.volumeLabels()))
+                .filter(mount -> !VolumeUse.driverOptions(mount).getOrDefault("o", "").matches("(.*,)?ro(,.*)?"))
+                .filter(isShared)
+                .findFirst()
+                .map(mount -> "service %s writes to %s, which may be shared storage: if its node is cut off, a second task starts while the first still writes"
+                        .formatted(spec.name(), mount.source().isEmpty() ? mount.target() : mount.source()));
+    }
+
+    /// Whether a volume's options mount a share or a device, which every node must then reach.
+    public static boolean hasSharedOptions(ContainerSpec.Mount mount) {
+        Map<String, String> options = VolumeUse.driverOptions(mount);
+        return !UNSHARED_TYPES.contains(options.getOrDefault("type", "")) && VolumeUse.boundPath(options).isEmpty();
+    }
+}

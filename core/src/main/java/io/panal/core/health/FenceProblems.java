@@ -1,0 +1,83 @@
+package io.panal.core.health;
+
+import io.panal.core.fence.FenceWarnings;
+import io.panal.core.fence.Fences;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Fences that are missing, that no node enforces, or that have ended a task.
+final class FenceProblems {
+    /// A node confirms a new fence with its next request.
+    private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(20);
+
+    private static final Duration LAPSE_SHOWN = Duration.ofHours(1);
+
+    private FenceProblems() {}
+
+    static List<Problem> of(Observation seen) {
+        List<Problem> found = new ArrayList<>();
+        for (Service service : seen.view().services().all()) {
+            (service.spec().isFenced() ? unconfirmed(service, seen).or(() -> lapsed(service, seen)) : missing(service, seen))
+                    .ifPresent(condition -> found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
+        }
+        return found;
+    }
+
+    /// The stock client shows no warning for the services that a stack creates.
+    private static Optional<Condition> missing(Service service, Observation seen) {
+        if (seen.view().nodes().size() < 2) {
+            return Optional.empty();
+        }
+        return FenceWarnings.unfenced(service.spec(), FenceWarnings::hasSharedOptions)
+                .map(danger -> Condition.note(
+                                Kind.SERVICES,
+                                danger,
+                                "run `docker service update --label-add %s=true %s`, or say false if two writers do no harm; change its stack's file too"
+                                        .formatted(Label.FENCE.key(), service.spec().name()))
+                        .withSince(seen.dated(service.meta().createdAt())));
+    }
+
+    private static Optional<Condition> unconfirmed(Service service, Observation seen) {
+        View view = seen.view();
+        Optional<Task> task = Stream.concat(view.tasksFencedAs(service.spec().name()).stream(), view.tasksOf(service.id()).stream().filter(Task::isLive))
+                .filter(other -> other.isAssigned() && !other.isLeased() && seen.hasLasted(other.meta().updatedAt(), CONFIRMATION_GRACE))
+                .findFirst();
+        return task.flatMap(Task::nodeId)
+                .flatMap(view.nodes()::find)
+                .map(node -> Condition.warning(
+                                Kind.SERVICES,
+                                "service %s: %s has not confirmed the fence of its task".formatted(service.spec().name(), node.hostname()),
+                                node.isDown()
+                                        ? "start that node; or switch it off for certain, and run `docker node rm %s`".formatted(node.id())
+                                        : "upgrade that node and all managers to Panal %s; if they run it, read that node's log".formatted(Fences.RELEASE))
+                        .withSince(seen.dated(task.orElseThrow().meta().updatedAt())));
+    }
+
+    private static Optional<Condition> lapsed(Service service, Observation seen) {
+        return seen.view().tasksOf(service.id()).stream()
+                .filter(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED) && !seen.hasLasted(task.status().timestamp(), LAPSE_SHOWN))
+                .max(Comparator.comparing(task -> task.status().timestamp()))
+                .map(task -> Condition.note(
+                                Kind.SERVICES,
+                                "service %s: its fence has ended a task, because %s had no leader with a quorum for %d s"
+                                        .formatted(
+                                                service.spec().name(),
+                                                task.nodeId().flatMap(seen.view().nodes()::find).map(Node::hostname).orElse("its node"),
+                                                Fences.LEASE.toSeconds()),
+                                "if that node was not lost, check its daemon, its network and the managers; this note goes after an hour")
+                        .withSince(seen.dated(task.status().timestamp())));
+    }
+}

@@ -1,0 +1,154 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.fence.FenceWarnings;
+import io.panal.core.fence.Fences;
+import io.panal.core.fence.LeaseRequest;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Id;
+import io.panal.core.model.Problem;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The leader's side of a fence.
+class FencesTest {
+    private static final String FENCED = "\"io.panal.fence\": \"true\"";
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+
+    private static ServiceSpec spec(String labels, String constraint, String mounts) {
+        String json = """
+                {"Name": "db", "Labels": {%s}, "UpdateConfig": {"Order": "start-first"}, "TaskTemplate": {
+                 "ContainerSpec": {"Image": "db", "Mounts": [%s]}, "Placement": {"Constraints": ["%s"]}}}
+                """.formatted(labels, mounts, constraint);
+        return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
+    }
+
+    private static ServiceSpec spec(String labels) {
+        return spec(labels, "node.role==worker", "");
+    }
+
+    private Task running(String labels) {
+        Id<Service> service = cluster.create(spec(labels));
+        return after(3).running(service).getFirst();
+    }
+
+    private FakeCluster after(int seconds) {
+        return cluster.advance(Duration.ofSeconds(seconds));
+    }
+
+    private FakeNode nodeOf(Task task) {
+        return cluster.nodes.get(task.nodeId().orElseThrow());
+    }
+
+    private String problems() {
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)).toString();
+    }
+
+    @Test
+    void theSuccessorSaysWhatItWaitsForAndTheLostTaskWhyItHasEnded() {
+        Task old = running(FENCED);
+        nodeOf(old).isUp = false;
+        assertThat(after(28).live(old.serviceId())).noneMatch(Task::isAssigned);
+        assertThat(Fences.isSilenced(old, cluster.view)).isFalse();
+        assertThat(problems()).contains("waits for the fence to end the previous task on host-node");
+        assertThat(after(7).running(old.serviceId())).hasSize(1);
+        assertThat(Fences.isSilenced(old, cluster.view)).isTrue();
+        assertThat(problems()).contains("its fence has ended a task");
+    }
+
+    @Test
+    void removingTheNodeTheServiceAndTheHistoryShortensNoLease() {
+        cluster.keepNoTaskHistory();
+        Task old = running(FENCED);
+        nodeOf(old).isUp = false;
+        cluster.ask(new Command.RemoveNode(nodeOf(old).id, true));
+        cluster.ask(new Command.RemoveService(old.serviceId()));
+        Id<Service> again = cluster.create(spec(FENCED));
+        assertThat(after(28).running(again)).isEmpty();
+        assertThat(after(7).running(again)).hasSize(1);
+        assertThat(cluster.view.tasks().size()).isEqualTo(1);
+    }
+
+    @Test
+    void aLabelComesAndGoesWithoutARestart() {
+        Task task = running("");
+        cluster.update(task.serviceId(), spec(FENCED));
+        assertThat(Fences.isFenced(task, after(3).view)).isTrue();
+        cluster.update(task.serviceId(), spec(""));
+        assertThat(Fences.isFenced(task, after(3).view)).isFalse();
+        int entries = cluster.log.size();
+        assertThat(after(60).running(task.serviceId())).extracting(Task::id).containsExactly(task.id());
+        assertThat(cluster.log).hasSize(entries);
+    }
+
+    @Test
+    void aFenceThatItsNodeHasNotConfirmedHoldsTheSlotUntilTheNodeIsRemoved() {
+        Task old = running("");
+        nodeOf(old).isUp = false;
+        cluster.update(old.serviceId(), spec(FENCED));
+        assertThat(after(90).running(old.serviceId())).isEmpty();
+        assertThat(Fences.isFenced(old, cluster.view)).isFalse();
+        assertThat(problems()).contains("has not confirmed the fence", "docker node rm");
+        cluster.ask(new Command.RemoveNode(nodeOf(old).id, false));
+        assertThat(after(3).running(old.serviceId())).hasSize(1);
+    }
+
+    @Test
+    void anUpdateWaitsForATaskThatDoesNotStop() {
+        Task old = running(FENCED);
+        nodeOf(old).ends = false;
+        cluster.update(old.serviceId(), spec(FENCED, "node.role!=manager", "{\"Type\": \"tmpfs\", \"Target\": \"/t\"}"));
+        assertThat(after(200).running(old.serviceId())).isEmpty();
+        nodeOf(old).ends = true;
+        assertThat(after(3).running(old.serviceId())).hasSize(1);
+    }
+
+    @Test
+    void noLeaseIsGrantedWithoutACommitOrToAnotherNode() {
+        Task task = running(FENCED);
+        LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
+        nodeOf(task).isUp = false;
+        after(2).effects.clear();
+        cluster.fate = FakeCluster.Fate.LOST;
+        for (FakeNode node : List.of(nodeOf(task), cluster.nodes.get(FakeCluster.MANAGER))) {
+            cluster.hear(new ManagerEvent.LeasesRequested(node.id, node.session, request));
+            assertThat(after(2).effects).noneMatch(ManagerEffect.Grant.class::isInstance);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nfs   | rw   | ''    | node.role==worker | a second task starts
+            ext4  | rw   | ''    | node.role==worker | a second task starts
+            nfs   | rw   | true  | node.role==worker | without a quorum of managers, its tasks stop
+            nfs   | rw   | false | node.role==worker | ''
+            nfs   | ro   | ''    | node.role==worker | ''
+            nfs   | rw   | ''    | node.id == node1  | ''
+            tmpfs | rw   | ''    | node.role==worker | ''
+            none  | bind | ''    | node.role==worker | ''
+            """)
+    void aDeploymentNamesThePriceOrTheDanger(String type, String options, String label, String constraint, String expected) {
+        String mount = """
+                {"Type": "volume", "Source": "rows", "Target": "/rows", "VolumeOptions":
+                 {"DriverConfig": {"Options": {"type": "%s", "o": "%s", "device": "/rows"}}}}""".formatted(type, options);
+        ServiceSpec spec = spec(label.isEmpty() ? "" : FENCED.replace("true", label), constraint, mount);
+        assertThat(((Response.Done) cluster.tryCreate(spec)).warnings())
+                .hasSize(expected.isEmpty() ? 0 : 1)
+                .allMatch(warning -> warning.contains(expected));
+        assertThat(FenceWarnings.ofBinds(spec, _ -> "nfs4").isPresent()).isEqualTo(options.equals("bind"));
+        assertThat(FenceWarnings.ofBinds(spec, _ -> "xfs")).isEmpty();
+    }
+}

@@ -1,0 +1,219 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// PostgreSQL on one volume that all nodes mount keeps every committed row when its node is cut off or hangs.
+///
+/// A client for each machine inserts rows all the time, also on the machine that the others do not reach.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FenceIT {
+    private static final int PORT = 5432;
+    private static final String DAEMON = "$(pgrep -f 'program[.]Main daemon' | grep -vx 1)";
+    private static final String WATCHER = "$(cat /run/panal/fences/watcher.pid)";
+
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+    private final AtomicLong ids = new AtomicLong();
+    private final List<Thread> clients = new ArrayList<>();
+    private ThreeManagers swarm;
+    private Place place;
+    private String device = "";
+
+    @BeforeAll
+    void deploy() throws Exception {
+        swarm = ThreeManagers.make("postgres");
+        place = swarm.place();
+        device = here("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s".formatted(place.storage().resolve("shared")));
+        String numbers = here("stat -c '0x%t 0x%T' " + device);
+        for (String machine : ThreeManagers.MACHINES) {
+            on(machine, "mknod /dev/shared b %s && docker pull -q %s".formatted(numbers, swarm.image()));
+        }
+        assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", file(), "shop").said())
+                .contains("a second task starts while the first still writes");
+        Eventually.asserted(() -> query(home("one"), "create table if not exists orders (id bigint primary key)"));
+        ThreeManagers.MACHINES.forEach(machine -> clients.add(Thread.ofPlatform().daemon().start(() -> insertRows(machine))));
+    }
+
+    @AfterAll
+    void remove() {
+        clients.forEach(Thread::interrupt);
+        if (!device.isEmpty()) {
+            here("losetup --detach " + device);
+        }
+        swarm.close();
+    }
+
+    private String file() throws IOException {
+        return Files.writeString(place.storage().resolve("compose.yaml"), """
+                services:
+                  db:
+                    image: %s
+                    environment: {POSTGRES_HOST_AUTH_METHOD: trust, PGDATA: /shared/rows}
+                    ports: [{target: 5432, published: 5432, mode: host}]
+                    volumes: ["db:/shared"]
+                volumes:
+                  db: {driver_opts: {type: ext4, device: /dev/shared}}
+                """.formatted(swarm.image())).toString();
+    }
+
+    @Test
+    @Order(1)
+    void theLabelAndRestartsOfAllDaemonsStopNothing() {
+        String home = home("one");
+        List<String> started = query(home, "select pg_postmaster_start_time()");
+        assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db").said())
+                .contains("without a quorum of managers, its tasks stop");
+        Eventually.asserted(() -> on(home, "kill -9 " + WATCHER));
+        Eventually.asserted(() -> on(home, "kill -0 " + WATCHER));
+        for (String machine : ThreeManagers.MACHINES) {
+            String previous = on(machine, "echo " + DAEMON);
+            on(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
+            Eventually.asserted(() -> on(machine, "! kill -0 %s && docker node ls".formatted(previous)));
+            String lease = on(home, "cat /run/panal/fences/*.lease");
+            Eventually.asserted(() -> assertThat(on(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
+        }
+        assertThat(query(home, "select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Test
+    @Order(2)
+    void aNodeThatIsCutOffLosesNoCommittedRow() {
+        String home = home("one");
+        String other = others(home).getFirst();
+        String peers = others(home).stream().map(place::address).collect(Collectors.joining(", "));
+        on(home, """
+                nft 'add table inet cut; add chain inet cut in { type filter hook input priority -10; };
+                    add chain inet cut out { type filter hook output priority -10; };
+                    add rule inet cut in ip saddr { %1$s } drop; add rule inet cut out ip daddr { %1$s } drop'
+                """.formatted(peers));
+        Eventually.asserted(() -> assertThat(tasks(other)).contains("waits for the fence to end the previous task on " + home));
+        assertSuccessorHasAllRows(home);
+        assertThat(tasks(other)).contains("ended by its fence");
+        assertThat(place.inside(other, "panal doctor").said()).contains("its fence has ended a task");
+        on(home, "nft delete table inet cut");
+        swarm.awaitWhole(home);
+        Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
+    }
+
+    @Test
+    @Order(3)
+    void aPausedTaskEndsAlthoughItsDaemonAndContainerdHang() {
+        String home = home("one");
+        on(home, "docker pause $(docker ps -q) && kill -STOP %s $(pgrep -x containerd)".formatted(DAEMON));
+        assertSuccessorHasAllRows(home);
+        on(home, "kill -CONT %s $(pgrep -x containerd)".formatted(DAEMON));
+        swarm.awaitWhole(home);
+        Eventually.is("its containers", "", () -> on(home, "docker ps -q"));
+    }
+
+    @Test
+    @Order(4)
+    void withoutAQuorumAndAWatcherTheKernelCutsTheTaskOffAndItReturnsWithTheQuorum() {
+        String home = home("one");
+        ThreeManagers.MACHINES.forEach(machine -> on(machine, "kill -STOP " + DAEMON));
+        on(home, "kill -9 " + WATCHER);
+        Eventually.asserted(() -> assertThatThrownBy(() -> new Postgres(place.address(home), PORT).close()).isInstanceOf(SocketTimeoutException.class));
+        on(home, "pgrep -x postgres && kill -CONT " + DAEMON);
+        Eventually.asserted(() -> on(home, "! pgrep -x postgres"));
+        others(home).forEach(machine -> on(machine, "kill -CONT " + DAEMON));
+        assertAllRows("one");
+        assertThat(tasks("one").lines().filter(line -> line.contains("ended by its fence"))).hasSize(3);
+    }
+
+    @Test
+    @Order(5)
+    void withoutTheLabelTheTaskRunsOnWithoutALease() {
+        String home = home("one");
+        String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
+        assertThat(on(home, tables)).contains("panal_fence");
+        String container = on(home, "docker ps -q");
+        place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db").must();
+        Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
+        assertThat(on(home, tables)).doesNotContain("panal_fence");
+        assertThat(on(home, "docker ps -q")).isEqualTo(container);
+    }
+
+    private void assertSuccessorHasAllRows(String lost) {
+        String asked = others(lost).getFirst();
+        Eventually.asserted(() -> assertThat(home(asked)).isNotEqualTo(lost));
+        on(lost, "! pgrep -x -r D,R,S postgres");
+        assertAllRows(asked);
+    }
+
+    private void assertAllRows(String asked) {
+        int before = committed.size();
+        Eventually.holds("new rows", committed::size, now -> now > before + 10);
+        Set<String> missing = new TreeSet<>(committed);
+        Eventually.asserted(() -> query(home(asked), "select id from orders").forEach(missing::remove));
+        assertThat(missing).as("committed rows that are missing").isEmpty();
+    }
+
+    private void insertRows(String machine) {
+        while (!Thread.currentThread().isInterrupted()) {
+            try (var database = new Postgres(place.address(machine), PORT)) {
+                while (!Thread.currentThread().isInterrupted()) {
+                    long id = ids.incrementAndGet();
+                    database.query("insert into orders values (%d)".formatted(id));
+                    committed.add(Long.toString(id));
+                    LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+                }
+            } catch (IOException notHere) {
+                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+            }
+        }
+    }
+
+    private List<String> query(String machine, String sql) {
+        try (var database = new Postgres(place.address(machine), PORT)) {
+            return database.query(sql);
+        } catch (IOException failed) {
+            throw new AssertionError(tasks(machine), failed);
+        }
+    }
+
+    private String tasks(String asked) {
+        return place.panal(asked, "service", "ps", "--no-trunc", "--format", "{{.Node}} {{.DesiredState}} {{.CurrentState}} {{.Error}}", "shop_db").said();
+    }
+
+    private String home(String asked) {
+        String tasks = tasks(asked);
+        return ThreeManagers.MACHINES.stream()
+                .filter(machine -> tasks.contains(machine + " Running Running"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(tasks));
+    }
+
+    private static List<String> others(String machine) {
+        return ThreeManagers.MACHINES.stream().filter(other -> !other.equals(machine)).toList();
+    }
+
+    private String on(String machine, String script) {
+        return place.inside(machine, script).must();
+    }
+
+    private static String here(String script) {
+        return Place.here(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script)).must();
+    }
+}
