@@ -310,3 +310,4 @@ final class SimulatedVolumes {
         return arrives ? copy(name) : Optional.empty();
     }
 }
+

@@ -108,3 +108,4 @@ final class VolumeInvariants {
         return acknowledged.values().stream().mapToLong(Long::longValue).sum();
     }
 }
+

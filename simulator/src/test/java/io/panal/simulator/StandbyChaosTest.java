@@ -39,6 +39,8 @@ class StandbyChaosTest {
         private final World world;
         private final SimulatedSwarm swarm;
         private final VolumeUser user;
+        /// Only with true clocks can the leader's times be compared with the world's.
+        private final boolean drifts;
 
         History(long seed) {
             chance = new SplittableRandom(seed);
@@ -47,6 +49,8 @@ class StandbyChaosTest {
             user = new VolumeUser(swarm);
             swarm.volumeInvariants().fence("rows");
             swarm.volumeInvariants().fence("log");
+            drifts = seed % 3 != 0;
+            swarm.machines().forEach(machine -> machine.drift(drifts ? chance.nextInt(-50, 51) : 0));
         }
 
         private Command deploy() {
@@ -58,7 +62,7 @@ class StandbyChaosTest {
             user.ask(deploy());
             swarm.log().calm(false);
             for (int step = 0; step < 5; step++) {
-                any(List.of(HostFault.values())).apply(swarm, victim());
+                hit(victim());
                 pass(25_000);
                 actAsUser();
                 pass(45_000);
@@ -71,28 +75,29 @@ class StandbyChaosTest {
             }
             swarm.log().calm(true);
             world.advance(Duration.ofSeconds(30));
+            Instant healedAt = user.volume("rows").meta().updatedAt();
             user.ask(deploy());
-            for (int waits = 0; waits < 20 && !isCalm(); waits++) {
+            for (int waits = 0; waits < 20 && !isCalm(healedAt); waits++) {
                 pass(10_000);
             }
-            assertThat(isCalm()).as("%s %s", ConvergenceChecks.open(swarm), swarm.view().volumes().all()).isTrue();
+            assertThat(isCalm(healedAt)).as("%s %s", ConvergenceChecks.open(swarm), swarm.view().volumes().all()).isTrue();
             long rows = swarm.volumeInvariants().rows();
             world.advance(Duration.ofSeconds(1));
             assertThat(swarm.volumeInvariants().rows()).isGreaterThan(rows);
             return swarm.volumeInvariants().moments().size();
         }
 
-        private boolean isCalm() {
+        private boolean isCalm(Instant since) {
             return ConvergenceChecks.open(swarm).isEmpty()
                     && swarm.view().volumes().all().stream().allMatch(volume -> volume.nodes().size() == 2
-                            && volume.standby().flatMap(Standby::copy).filter(copy -> copy.at().plusSeconds(20).isAfter(world.now())).isPresent());
+                            && volume.standby().flatMap(Standby::copy).filter(copy -> copy.at().isAfter(since)).isPresent());
         }
 
         private void pass(int mostMilliseconds) {
             world.advance(Duration.ofMillis(chance.nextLong(mostMilliseconds)));
             Volume volume = user.volume("rows");
             Instant moment = swarm.volumeInvariants().moments().get(volume.home().arrival());
-            if (moment != null) {
+            if (moment != null && !drifts) {
                 assertThat(moment).isAfterOrEqualTo(volume.standbys().takeover().orElseThrow().copiedAt());
             }
         }
@@ -126,9 +131,17 @@ class StandbyChaosTest {
             }
         }
 
+        private void hit(SimulatedMachine machine) {
+            if (chance.nextInt(8) == 0) {
+                swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
+            } else {
+                any(List.of(HostFault.values())).apply(swarm, machine);
+            }
+        }
+
         private void befall() {
             switch (chance.nextInt(3)) {
-                case 0 -> any(List.of(HostFault.values())).apply(swarm, victim());
+                case 0 -> hit(victim());
                 case 1 -> swarm.restart(victim());
                 default -> swarm.log().transfer();
             }

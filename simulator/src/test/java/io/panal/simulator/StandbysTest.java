@@ -236,3 +236,4 @@ class StandbysTest {
         panal(0, "service update --no-resolve-image --image db:2 db");
     }
 }
+

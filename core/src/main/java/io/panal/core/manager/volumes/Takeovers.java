@@ -136,3 +136,4 @@ public final class Takeovers {
         group.volumes().forEach(volume -> turn.put(volume.takenOver(target, request, turn.now())));
     }
 }
+
