@@ -288,7 +288,7 @@ public final class TaskFences implements AutoCloseable {
     public List<Condition> conditions() {
         String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s".formatted(Fences.LEASE.toSeconds());
         return hasUntoldLapse
-                ? List.of(Condition.note(Condition.Kind.SERVICES, cause, "a leader with a quorum starts them again").withSubject("fence"))
+                ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, "a leader with a quorum starts them again").withSubject("fence"))
                 : List.of();
     }
 
