@@ -174,6 +174,20 @@ class StandbysTest {
     }
 
     @Test
+    void noChangeOfTheServiceDeletesTheOnlyCopy() {
+        deploy(MANUAL, "log");
+        String second = name(standby());
+        panal(0, "service rm db");
+        pass(90);
+        swarm.crash(user.ownerOf("rows"));
+        pass(30);
+        deploy("rows", "log");
+        deploy(MANUAL, "log");
+        panal(0, "volume takeover -f log");
+        assertThat(user.places("db")).containsExactly(second);
+    }
+
+    @Test
     void aRecoveryUsesTheStandby() {
         deploy(MANUAL, "log");
         String second = name(standby());

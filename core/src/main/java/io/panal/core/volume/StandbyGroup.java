@@ -12,6 +12,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 
 /// Volumes that have one standby together, because tasks mount several of them. The strictest label of any counts
@@ -27,7 +29,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         if (!mayHaveOne || volume.owner().isEmpty() || volume.condition().state() == Volume.State.REMOVING) {
             return Optional.empty();
         }
-        VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
+        VolumeClaims.Group group = isIdle(volume, view) ? idleGroup(volume, view) : VolumeClaims.group(volume.name(), view);
         List<Volume> volumes = group.volumes(view).stream()
                 .filter(other -> other.owner().equals(volume.owner()))
                 .toList();
@@ -35,6 +37,21 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .flatMap(each -> VolumeSettings.of(each).standbyInterval().stream())
                 .min(Comparator.naturalOrder())
                 .map(interval -> new StandbyGroup(group, volumes, interval));
+    }
+
+    private static boolean isIdle(Volume volume, View view) {
+        return volume.standby().isPresent() && view.mounts().usersOf(volume.name()).isEmpty();
+    }
+
+    /// Volumes stay together after their services were removed, because the stack may be deployed again.
+    private static VolumeClaims.Group idleGroup(Volume volume, View view) {
+        Optional<String> id = volume.standby().map(Standby::id);
+        return new VolumeClaims.Group(
+                view.volumesOn(volume.owner().orElseThrow()).stream()
+                        .filter(other -> other.standby().map(Standby::id).equals(id) && isIdle(other, view))
+                        .map(Volume::name)
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                List.of());
     }
 
     /// The first volume with the label.

@@ -27,7 +27,7 @@ final class StandbyPlaces {
         View view = turn.view();
         Optional<Standby> present = group.standby();
         if (group.isLost(view)) {
-            return fallback(group, view).orElseGet(() -> joined(group, present, turn));
+            return fallback(group, view).orElseGet(() -> present.isEmpty() ? group.volumes() : joined(group, present, turn));
         }
         boolean stays = present.isPresent()
                 && present.flatMap(Standby::unfitSince).stream()
@@ -71,8 +71,7 @@ final class StandbyPlaces {
         if (common.isEmpty()) {
             // What they have belongs to volumes from which they have parted.
             return group.volumes().stream()
-                    .map(volume -> volume.withStandbys(volume.standbys().retired(standby -> !group.group().names().contains(standby.origin())
-                            || volume.standby().equals(Optional.of(standby)))))
+                    .map(volume -> volume.withStandbys(volume.standbys().retired(_ -> true)))
                     .toList();
         }
         View view = turn.view();

@@ -7,6 +7,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +27,8 @@ import java.util.function.UnaryOperator;
 /// look at a volume again.
 final class StandbySteps {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-    private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     private final Map<String, Instant> looks = new TreeMap<>();
     private final NavigableSet<Look> byTime =
@@ -58,7 +61,10 @@ final class StandbySteps {
     void examine(Volume volume, Turn turn, UnclaimedVolumes disks) {
         Optional<StandbyGroup> found = StandbyGroup.of(volume, turn.view());
         if (found.isEmpty()) {
-            store(List.of(volume.withStandbys(volume.standbys().retired(_ -> true))), turn);
+            // While the owner is lost, the standby may be the only copy.
+            if (VolumeWaits.unreachable(volume, turn.view()).isEmpty()) {
+                store(List.of(volume.withStandbys(volume.standbys().retired(_ -> true))), turn);
+            }
             return;
         }
         List<Volume> placed = StandbyPlaces.placed(found.get(), turn, disks);
@@ -70,16 +76,26 @@ final class StandbySteps {
             change(group, Standby::cancelled, turn);
             boolean isNear = group.isOwnerAway(turn.view())
                     && Takeovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
-            askAgain(group, turn.now().plus(isNear ? TAKEOVER_POLL_INTERVAL : RETRY_DELAY));
+            askAgain(group, turn.now().plus(isNear ? POLL_INTERVAL : RETRY_DELAY));
         } else if (isPartial(group)) {
             change(group, Standby::cancelled, turn);
             askAgain(group, turn.now());
+        } else if (awaitsStart(group, turn)) {
+            askAgain(group, turn.now().plus(POLL_INTERVAL));
         } else if (!group.isRunning() && nextRoundAt(group).isAfter(turn.now())) {
             askAgain(group, nextRoundAt(group));
         } else if (!group.isRunning() || hasBudget(group, turn.view())) {
             asking.add(group.origin().name());
             askAgain(group, DisruptionBudget.retryAt(turn));
         }
+    }
+
+    /// A first copy would slow a database's recovery down, or have half of its installation.
+    private static boolean awaitsStart(StandbyGroup group, Turn turn) {
+        Standby.Round round = group.standby().orElseThrow().round();
+        return round.number() == 0
+                && round.startedAt().plus(START_TIMEOUT).isAfter(turn.now())
+                && VolumeClaims.mounting(group.volumes(), turn.view()).stream().anyMatch(task -> !task.status().isReady());
     }
 
     /// Whether a round runs without one of the volumes, whose copy would then be of another moment.
