@@ -6,6 +6,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Service;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import java.time.Duration;
@@ -46,6 +47,8 @@ class StandbyChaosTest {
         private final VolumeUser user;
         /// Only with true clocks can the leader's times be compared with the world's.
         private final boolean drifts;
+        /// A history either removes the service or moves it: without a service, a move would part its volumes.
+        private final boolean removes;
 
         History(long seed) {
             chance = new SplittableRandom(seed);
@@ -54,6 +57,7 @@ class StandbyChaosTest {
             user = new VolumeUser(swarm);
             swarm.volumeInvariants().fence("rows");
             swarm.volumeInvariants().fence("log");
+            removes = chance.nextBoolean();
             drifts = seed % 3 != 0;
             swarm.machines().forEach(machine -> machine.drift(drifts ? chance.nextInt(-50, 51) : 0));
         }
@@ -118,15 +122,19 @@ class StandbyChaosTest {
         private void actAsUser() {
             switch (chance.nextInt(10)) {
                 case 0, 1 -> ask(deploy());
-                case 2 -> ask(user.move("rows", any(swarm.machines())));
+                case 2 -> {
+ if (!removes) { ask(user.move("rows", any(swarm.machines()))); }
+ }
                 case 3, 4 -> ask(new Command.ChangeVolume("log", new VolumeRequest.TakeOver(world.freshName(), user.volume("log").home().epoch())));
-                case 5 -> swarm.view().serviceNamed("db").ifPresent(known -> {
-                    ask(new Command.RemoveService(known.id()));
-                    pass(3_000);
-                    ask(new Command.CreateService(new Id<>(world.freshName()), known.spec(), ""));
-                });
+                case 5 -> { if (removes) { swarm.view().serviceNamed("db").ifPresent(this::createAgain); } }
                 default -> {}
             }
+        }
+
+        private void createAgain(Service known) {
+            ask(new Command.RemoveService(known.id()));
+            pass(3_000);
+            ask(new Command.CreateService(new Id<>(world.freshName()), known.spec(), ""));
         }
 
         private void ask(Command command) {
