@@ -258,7 +258,10 @@ public final class TaskFences implements AutoCloseable {
             }
             boolean isOrdered = !leases.abandoned(watcher.now()).contains(task);
             leases.ended(task);
-            lift(task);
+            watcher.unwatch(task);
+            // The table stays, because the kernel would still send what the task has queued.
+            guardOf(task).network.ifPresent(network -> attempt(network::close));
+            guards.remove(task);
             // Its program may have given up without a network, before the watcher came.
             if (lease.isOver(watcher.now()) && isOrdered) {
                 hasUntoldLapse = true;

@@ -50,7 +50,7 @@ final class Creation {
         this.host = host;
         this.layers = new LayerFiles(containerd);
         this.records = records;
-        this.tasks = new ContainerTasks(containerd, settings, records, pump);
+        this.tasks = lifecycle.tasks;
         this.lifecycle = lifecycle;
         this.pump = pump;
         this.volumes = volumes;

@@ -34,7 +34,7 @@ final class Lifecycle {
     private final Containerd containerd;
     private final ContainersSettings settings;
     private final ContainerRecords records;
-    private final ContainerTasks tasks;
+    final ContainerTasks tasks;
     private final VolumeMounts volumes;
     private final DeviceInjection devices;
     private final LinkVariables links;

@@ -45,7 +45,7 @@ class TaskRequestsTest {
                 "",
                 "",
                 List.of(),
-                Optional.empty());
+                Optional.empty(), 0);
         return TaskRequests.of(
                 order,
                 new Id<>("n1"),
