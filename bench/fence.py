@@ -156,7 +156,7 @@ def one_round(number, faults):
 
 
 def join(name):
-    panal("pull", "-q", "busybox", on=name)
+    machine("ssh", name, "docker pull -q busybox")
     panal("swarm", "join", "--token", token, f"{addresses[MANAGER]}:2377", on=name)
 
 
@@ -171,7 +171,7 @@ try:
     for each in addresses:
         prepare(each)
     panal("swarm", "init", "--advertise-addr", addresses[MANAGER])
-    panal("pull", "-q", "busybox")
+    machine("ssh", MANAGER, "docker pull -q busybox")
     token = panal("swarm", "join-token", "-q", "worker")
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
         list(pool.map(join, WORKERS))

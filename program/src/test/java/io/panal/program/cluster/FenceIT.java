@@ -214,6 +214,6 @@ class FenceIT {
     }
 
     private static String here(String script) {
-        return Place.here(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script)).must();
+        return Commands.run(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script)).must();
     }
 }
