@@ -66,6 +66,8 @@ class StrangersFilesTest {
                         "Volumes.hasFiles", // the same
                         "Bundle.readOnly", // lists the host's /proc/sys
                         // The daemon's own files:
+                        "Journal.replay",
+                        "StoredSums.retain",
                         "StepImages.files",
                         "HostMounts.isMounted",
                         "Exports.files",

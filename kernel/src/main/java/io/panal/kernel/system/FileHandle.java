@@ -40,8 +40,11 @@ public final class FileHandle implements Closeable {
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int AT_REMOVEDIR = 0x200;
+    private static final int AT_SYMLINK_FOLLOW = 0x400;
     private static final int AT_EMPTY_PATH = 0x1000;
     private static final int STATX_BASIC_STATS = 0x7ff;
+    private static final long UTIME_OMIT = (1L << 30) - 2;
+    private static final long SECOND_NANOS = 1_000_000_000;
     private static final int ATTEMPTS = 64;
     private static final int PAGE_BYTES = 4096;
     private static final MethodHandle SYSCALL = bind("syscall");
@@ -52,6 +55,11 @@ public final class FileHandle implements Closeable {
     private static final MethodHandle SET_TIMES = bind("utimensat");
     private static final MethodHandle UNLINK = bind("unlinkat");
     private static final MethodHandle RENAME = bind("renameat");
+    private static final MethodHandle LINK = bind("linkat");
+    private static final MethodHandle MAKE_LINK = bind("symlinkat");
+    private static final MethodHandle MAKE_NODE = bind("mknodat");
+    private static final MethodHandle SET_OWNER = bind("fchownat");
+    private static final MethodHandle SET_MODE = bind("fchmodat");
 
     /// Opened once, because a [PrivateRoot] has no `/proc`, or a stranger's.
     private static final int DESCRIPTORS = descriptors();
@@ -224,6 +232,55 @@ public final class FileHandle implements Closeable {
             long seconds = time.getEpochSecond();
             MemorySegment times = arena.allocateFrom(JAVA_LONG, seconds, time.getNano(), seconds, time.getNano());
             call("set times", SET_TIMES, AT_FDCWD, text(arena, path), times.address(), AT_SYMLINK_NOFOLLOW, 0);
+        }
+    }
+
+    /// Another handle of this file, with its present facts.
+    public FileHandle again() throws KernelException {
+        return new FileHandle(open(DESCRIPTORS, bytes(descriptor), O_PATH_CLOEXEC, 0));
+    }
+
+    public void setOwner(long user, long group) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            call("set owner", SET_OWNER, descriptor, text(arena, new byte[0]), user, group, AT_EMPTY_PATH);
+        }
+    }
+
+    /// Not for a symbolic link, which has no permissions.
+    public void setPermissions(int mode) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            call("set mode", SET_MODE, DESCRIPTORS, text(arena, bytes(descriptor)), mode & 07777, 0, 0);
+        }
+    }
+
+    /// @param nanos since 1970
+    public void setModified(long nanos) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long seconds = Math.floorDiv(nanos, SECOND_NANOS);
+            var times = arena.allocateFrom(JAVA_LONG, 0, UTIME_OMIT, seconds, Math.floorMod(nanos, SECOND_NANOS));
+            call("set times", SET_TIMES, DESCRIPTORS, text(arena, bytes(descriptor)), times.address(), 0, 0);
+        }
+    }
+
+    /// Gives a file another name in this directory.
+    public void createHardLink(byte[] name, FileHandle file) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long from = text(arena, bytes(file.descriptor));
+            call("link", LINK, DESCRIPTORS, from, descriptor, text(arena, name), AT_SYMLINK_FOLLOW);
+        }
+    }
+
+    public void createSymbolicLink(byte[] name, byte[] target) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            call("create link", MAKE_LINK, text(arena, target), descriptor, text(arena, name), 0, 0);
+        }
+    }
+
+    /// Creates an empty file, a FIFO, a socket or a device in this directory, as mknod(2).
+    public void createNode(byte[] name, int mode, int major, int minor) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long device = (minor & 0xffL) | ((major & 0xfffL) << 8) | ((minor & 0xfff00L) << 12);
+            call("create", MAKE_NODE, descriptor, text(arena, name), mode, device, 0);
         }
     }
 

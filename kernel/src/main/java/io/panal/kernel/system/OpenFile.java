@@ -23,8 +23,6 @@ public final class OpenFile implements Closeable {
     private static final int PUNCH_HOLE_KEEP_SIZE = 3;
     private static final int WRITE = 2;
     private static final int WAIT_WRITE_WAIT = 7;
-    private static final long UTIME_OMIT = (1L << 30) - 2;
-    private static final long SECOND_NANOS = 1_000_000_000;
     private static final MethodHandle READ_AT = bind("pread");
     private static final MethodHandle WRITE_AT = bind("pwrite");
     private static final MethodHandle SEEK = bind("lseek");
@@ -32,7 +30,6 @@ public final class OpenFile implements Closeable {
     private static final MethodHandle ALLOCATE = bind("fallocate");
     private static final MethodHandle WRITE_BACK = bind("sync_file_range");
     private static final MethodHandle SYNC_ALL = bind("syncfs");
-    private static final MethodHandle SET_TIMES = bind("futimens");
     private static final MethodHandle FILE_SYSTEM = bind("fstatfs");
     private static final MethodHandle CONTROL = bind("ioctl");
     private static final MethodHandle MAKE_DIRECTORY = bind("mkdirat");
@@ -123,15 +120,6 @@ public final class OpenFile implements Closeable {
     /// Makes all files of this file's file system survive a power failure.
     public void syncFileSystem() throws KernelException {
         call("syncfs", SYNC_ALL, 0, 0, 0);
-    }
-
-    /// @param nanos since 1970
-    public void setModified(long nanos) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            long seconds = Math.floorDiv(nanos, SECOND_NANOS);
-            var times = arena.allocateFrom(JAVA_LONG, 0, UTIME_OMIT, seconds, Math.floorMod(nanos, SECOND_NANOS));
-            call("set times", SET_TIMES, times.address(), 0, 0);
-        }
     }
 
     /// Creates an empty file or directory in this directory, for its owner only.

@@ -1,5 +1,6 @@
 package io.panal.volumes.backup;
 
+import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.containers.lifecycle.Containers;
@@ -10,11 +11,12 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Label;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeSettings.Method;
+import io.panal.core.model.VolumeSettings;
 import io.panal.kernel.system.FileTrees;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pass;
+import io.panal.volumes.transfer.Pause;
 import io.panal.volumes.transfer.VolumeSender;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,6 +129,11 @@ public final class VolumeBackups {
                 data, scratch, settings.text(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
     }
 
+    /// Runs work while no container of the volumes runs. Pauses take turns, and [#recover] ends a killed daemon's.
+    public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+        return users.whileFrozen(data, work);
+    }
+
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
     ///
     /// @param mayPause whether the leader allows a pause at present; the call waits for that
@@ -197,7 +204,7 @@ public final class VolumeBackups {
         }
         copying.lockInterruptibly();
         try (var open = new Workplace.Stack()) {
-            List<VolumeUsers.Work> lasts = new ArrayList<>();
+            List<Pause.Work> lasts = new ArrayList<>();
             for (Piece piece : still) {
                 Path work = piece.work().path();
                 if (piece.method() == Method.SNAPSHOT) {
@@ -211,8 +218,8 @@ public final class VolumeBackups {
                     lasts.add(() -> sender.copyTo(Pass.LAST, work));
                 }
             }
-            VolumeUsers.Work all = () -> {
-                for (VolumeUsers.Work last : lasts) {
+            Pause.Work all = () -> {
+                for (Pause.Work last : lasts) {
                     last.run();
                 }
             };
@@ -220,8 +227,13 @@ public final class VolumeBackups {
                 all.run();
             } else {
                 await(mayPause);
-                users.whileFrozen(
+                Pause pause = whileFrozen(
                         still.stream().map(piece -> piece.part().data()).toList(), all);
+                LOG.log(INFO, () -> "containers were paused for a backup took=" + pause.length());
+                if (pause.isDisturbed()) {
+                    throw new IOException(
+                            "a container of the volume started or stopped during the pause, so no backup was made: try again");
+                }
             }
         } catch (CopyRefusedException refused) {
             throw new IOException(

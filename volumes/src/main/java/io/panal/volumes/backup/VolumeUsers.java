@@ -10,8 +10,10 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.volumes.transfer.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,10 +28,6 @@ final class VolumeUsers {
     private final DurableFile frozen;
     /// One pause at a time: the end of another would thaw a container that has both volumes.
     private final ReentrantLock pausing = new ReentrantLock();
-
-    interface Work {
-        void run() throws IOException, InterruptedException;
-    }
 
     VolumeUsers(Containers containers, Path note) {
         this.containers = containers;
@@ -65,9 +63,7 @@ final class VolumeUsers {
 
     /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
     /// has paused stays so.
-    ///
-    /// @throws IOException also if a container started, stopped or was thawed during the work
-    void whileFrozen(List<Path> data, Work work) throws IOException, InterruptedException {
+    Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
         pausing.lockInterruptibly();
         try {
             thaw();
@@ -77,25 +73,31 @@ final class VolumeUsers {
                     .toList();
             frozen.write(String.join("\n", ids).getBytes(UTF_8));
             Stopwatch pause = Stopwatch.started();
+            boolean isStill;
             try {
                 for (String id : ids) {
-                    containers.pause(id);
+                    freeze(id);
                 }
                 List<ContainerState> before = states(data);
                 work.run();
-                if (!states(data).equals(before) || !of(data).stream().allMatch(VolumeUsers::isPaused)) {
-                    throw new IOException(
-                            "a container of the volume started or stopped during the pause, so no backup was made: try again");
-                }
+                isStill = states(data).equals(before) && of(data).stream().allMatch(VolumeUsers::isPaused);
             } finally {
                 thaw();
-                LOG.log(
-                        INFO,
-                        () -> "containers were paused for a backup count=%d took=%s"
-                                .formatted(ids.size(), pause.elapsed()));
             }
+            return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
         } finally {
             pausing.unlock();
+        }
+    }
+
+    /// A container that has just ended needs no pause.
+    private void freeze(String id) throws IOException {
+        try {
+            containers.pause(id);
+        } catch (IOException refused) {
+            if (containers.find(id).filter(container -> container.state().isRunning()).isPresent()) {
+                throw refused;
+            }
         }
     }
 
@@ -129,11 +131,11 @@ final class VolumeUsers {
         } catch (IOException refused) {
             if (containers.find(id).filter(VolumeUsers::isPaused).isPresent()) {
                 throw new IOException(
-                        "could not thaw container %1$s after a backup: run `docker unpause %1$s` on its node"
+                        "could not thaw container %1$s after a copy of its volume: run `docker unpause %1$s` on its node"
                                 .formatted(id),
                         refused);
             }
-            LOG.log(INFO, () -> "container of a backup needs no thawing id=" + id);
+            LOG.log(INFO, () -> "container needs no thawing id=" + id);
         }
     }
 }

@@ -105,7 +105,7 @@ final class Receptions {
         // Otherwise the copy could not take the volume's name after the service has stopped.
         copies.refuseRunning(order.name(), _ -> true);
         for (int breaks = 1; ; breaks++) {
-            Socket socket = connect(source, request);
+            Socket socket = connect(source, request.text());
             try (socket) {
                 VolumeReceiver.receive(
                         request.pass(), socket, copies.incoming(request.volume(), request.transfer()), progress);
@@ -127,12 +127,12 @@ final class Receptions {
         }
     }
 
-    private Socket connect(VolumeOrder.FromNode source, Senders.Request request)
+    Socket connect(VolumeOrder.FromNode source, String request)
             throws IOException, InterruptedException {
         Deadline end = Deadline.after(TIMEOUT);
         while (true) {
             try {
-                return host.connect(source, request.text());
+                return host.connect(source,  request);
             } catch (CopyRefusedException refused) {
                 throw refused;
             } catch (IOException failed) {

@@ -16,8 +16,11 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.volumes.transfer.Space;
+import io.panal.volumes.transfer.StandbyCopy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +44,8 @@ public final class VolumeCopies {
     private static final String CLAIM = "claim";
     private static final String EXPIRY = "expiry";
     private static final String WHOLE = "whole";
+    /// Has the last round of each standby, whose copies are in `.incoming`.
+    private static final String STANDBYS = ".standbys";
 
     /// Has the inode of a volume's directory, from when that was seen with files.
     private static final String FILLED = "filled";
@@ -97,6 +102,16 @@ public final class VolumeCopies {
     /// Where the copy of a transfer is made, as `_data`.
     Path incoming(Id<Volume> volume, String transfer) {
         return volumes.root().resolve(".incoming").resolve(volume + "-" + transfer);
+    }
+
+    StandbyCopy standby(String id) {
+        return new StandbyCopy(volumes.root().resolve(STANDBYS).resolve(id), volume -> incoming(new Id<>(volume), id));
+    }
+
+    /// The room for standbys.
+    long freeBytes() throws IOException {
+        FileStore disk = Files.getFileStore(Files.createDirectories(volumes.root()));
+        return Math.max(0, disk.getUsableSpace() - Space.OF_STANDBY.reserve(disk));
     }
 
     /// For the files that sending a volume needs.
@@ -216,6 +231,19 @@ public final class VolumeCopies {
         new DurableFile(incoming.resolve(WHOLE)).write(new byte[0]);
     }
 
+    void unmarkWhole(Path incoming) throws IOException {
+        new DurableFile(incoming.resolve(WHOLE)).remove();
+    }
+
+    /// What a crash leaves of it does not count as a copy.
+    void discard(Path left) throws IOException {
+        if (Files.isDirectory(left)) {
+            unmarkWhole(left);
+            StandbyCopy.giveUp(left);
+        }
+        Subvolumes.delete(left);
+    }
+
     boolean isWhole(Path incoming) {
         return Files.exists(incoming.resolve(WHOLE));
     }
@@ -326,16 +354,23 @@ public final class VolumeCopies {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {
                 Path left = volumes.root().resolve(kind).resolve(name);
-                boolean isKept = (kind.equals(".removed") || isWhole(left))
-                        && Files.getLastModifiedTime(left)
-                                .toInstant()
-                                .plus(RETENTION)
-                                .isAfter(Instant.now());
+                boolean isKept = (kind.equals(".removed") || isWhole(left) || StandbyCopy.isAt(left))
+                        && isRecent(left);
                 if (!isKept && !isNeeded.test(left)) {
-                    Files.deleteIfExists(left.resolve(kind.equals(".removed") ? "" : WHOLE));
-                    Subvolumes.delete(left);
+                    discard(left);
                 }
             }
         }
+        List<String> incoming = names(volumes.root().resolve(".incoming"));
+        for (String id : names(volumes.root().resolve(STANDBYS))) {
+            Path state = volumes.root().resolve(STANDBYS).resolve(id);
+            if (!isRecent(state) && incoming.stream().noneMatch(name -> name.endsWith("-" + id))) {
+                Files.delete(state);
+            }
+        }
+    }
+
+    private static boolean isRecent(Path path) throws IOException {
+        return Files.getLastModifiedTime(path).toInstant().plus(RETENTION).isAfter(Instant.now());
     }
 }

@@ -54,18 +54,23 @@ public final class VolumeKeeper implements AutoCloseable {
     /// More steps than any order needs.
     private static final int STEPS_MAX = 4;
 
+    private static final long FREE_STEP_BYTES = 16 << 20;
+
     private final KeeperHost host;
     private final VolumeCopies copies;
     private final Receptions receptions;
     private final Senders senders;
     private final VolumeUpkeep upkeep;
     private final BackupJobs backups;
+    private final StandbyJobs standbys;
+    private final StandbySources sources;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
     private final AtomicLong begun = new AtomicLong();
     private final AtomicBoolean isUntold = new AtomicBoolean();
     private volatile Optional<List<VolumeOrder>> orders = Optional.empty();
     private volatile Optional<Thread> thread = Optional.empty();
+    private Optional<Long> freeBytes = Optional.empty();
     private Round latest = new Round(0, List.of(), Map.of());
 
     /// Sends a volume to the target of its move.
@@ -87,6 +92,8 @@ public final class VolumeKeeper implements AutoCloseable {
         this.receptions = new Receptions(host, copies, restores);
         this.senders = new Senders(copies, saving);
         this.backups = new BackupJobs(copies, saving, restores, this::changed);
+        this.standbys = new StandbyJobs(host, copies, receptions, this::changed);
+        this.sources = new StandbySources(copies, saving);
         this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::changed);
     }
 
@@ -158,6 +165,12 @@ public final class VolumeKeeper implements AutoCloseable {
     /// @param text the target's request
     /// @throws IOException if no order allows it
     public Response respond(Id<Node> target, String text) throws IOException, InterruptedException {
+        Optional<StandbySources.Request> renewal = StandbySources.Request.parse(text);
+        if (renewal.isPresent()) {
+            // A volume that has vanished since the last look must not empty its standby.
+            Round _ = await(_ -> true, Deadline.after(TARGET_TIMEOUT));
+            return sources.respond(target, renewal.get());
+        }
         Senders.Request request = Senders.Request.parse(text);
         Function<Round, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
                 .filter(order -> order.volume().equals(request.volume())
@@ -183,7 +196,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     private void run(Consumer<VolumeReports> leader) {
         Optional<VolumeReports> told = Optional.empty();
-        List<VolumeOrder> followed = List.of();
+        List<List<Object>> followed = List.of();
         Duration pause = IDLE_PAUSE;
         try {
             while (true) {
@@ -199,15 +212,16 @@ public final class VolumeKeeper implements AutoCloseable {
                     leader.accept(reports);
                     told = Optional.of(reports);
                 }
-                if (!present.equals(followed)) {
-                    followed = present;
+                List<List<Object>> lasting = present.stream().map(VolumeKeeper::withoutRound).toList();
+                if (!lasting.equals(followed)) {
+                    followed = lasting;
                     upkeep.follow(present.stream()
                             .filter(order -> order.role() instanceof VolumeOrder.Own)
                             .map(VolumeOrder::name)
                             .toList());
                 }
                 boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
-                        || backups.isBusy()
+                        || backups.isBusy() || standbys.isBusy()
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
@@ -215,6 +229,16 @@ public final class VolumeKeeper implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// The start and the end of a standby's round are no reason to measure all volumes.
+    private static List<Object> withoutRound(VolumeOrder order) {
+        Object role = switch (order.role()) {
+            case VolumeOrder.KeepStandby keep -> keep.standby();
+            case VolumeOrder.Own owner -> List.of(owner.state(), owner.users(), owner.send(), owner.backup(), owner.check(), owner.standby().map(VolumeOrder.ServeStandby::standby));
+            case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _, VolumeOrder.DeleteStandby _ -> order.role();
+        };
+        return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
 
     private VolumeReports round(long number, List<VolumeOrder> present) {
@@ -230,19 +254,36 @@ public final class VolumeKeeper implements AutoCloseable {
             Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
                     .forEach(each -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each)));
         }
+        sources.follow(present.stream().filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept).toList());
         finish(new Round(number, present, owned));
         runOnly(works);
+        reports.addAll(standbys.follow(present));
         reports.addAll(backups.follow(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
         senders.keepOnly(present.stream()
                 .flatMap(order -> send(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
         Map<String, Volume.Content> unclaimed = unclaimed(present, reports::add);
         return new VolumeReports(
-                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed);
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes());
+    }
+
+    /// Follows the disk only in steps of an eighth, because each change is a report.
+    private Optional<Long> freeBytes() {
+        try {
+            long bytes = copies.freeBytes();
+            freeBytes = freeBytes.filter(told -> Math.abs(bytes - told) <= Math.max(told / 8, FREE_STEP_BYTES)).or(() -> Optional.of(bytes));
+        } catch (IOException _) {
+            freeBytes = Optional.empty();
+        }
+        return freeBytes;
     }
 
     /// @return empty if there is nothing to report
     private Optional<VolumeReports.News> follow(VolumeOrder order) {
+        Optional<String> delay = standbys.delay(order);
+        if (delay.isPresent()) {
+            return delay.map(VolumeReports.Waiting::new);
+        }
         try {
             for (int steps = 0; steps < STEPS_MAX; steps++) {
                 Custody.Held held = copies.held(order);
@@ -340,7 +381,7 @@ public final class VolumeKeeper implements AutoCloseable {
 
     private boolean isNeeded(Path left) {
         return orders.isEmpty()
-                || senders.uses(left)
+                || senders.uses(left) || sources.uses(left) || standbys.uses(left)
                 || jobs.keySet().stream()
                         .anyMatch(work ->
                                 copies.incoming(work.volume(), work.id()).equals(left))
@@ -397,6 +438,8 @@ public final class VolumeKeeper implements AutoCloseable {
         upkeep.close();
         jobs.values().forEach(Job::cancel);
         backups.cancel();
+        standbys.cancel();
+        sources.follow(List.of());
         senders.keepOnly(Set.of());
     }
 }

@@ -19,7 +19,9 @@ final class Blocks implements AutoCloseable {
     /// The target sends the sums of this much of a file at a time.
     static final int WINDOW_BYTES = 128 * CHUNK_BYTES;
 
-    private final Arena arena = Arena.ofConfined();
+    /// A standby receives a round on one thread, and applies it on another.
+    private final Arena arena = Arena.ofShared();
+
     private final MemorySegment zeros = arena.allocate(BLOCK_BYTES);
 
     /// The chunk that was read last.

@@ -6,7 +6,19 @@ import java.io.IOException;
 public final class CopyRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean isFull;
+
     public CopyRefusedException(String message) {
+        this(message, false);
+    }
+
+    CopyRefusedException(String message, boolean isFull) {
         super(message);
+        this.isFull = isFull;
+    }
+
+    /// Whether a disk of this node lacks room.
+    public boolean isFull() {
+        return isFull;
     }
 }

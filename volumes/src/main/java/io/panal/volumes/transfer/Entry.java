@@ -29,36 +29,23 @@ record Entry(
         boolean isInPlace) {
     static final int LONGEST_PATH = 4000;
 
-    private static final int KIND = 0170000;
-    private static final int REGULAR = 0100000;
-    private static final int DIRECTORY = 0040000;
-    private static final int LINK = 0120000;
+    static final int KIND = 0170000;
+    static final int REGULAR = 0100000;
+    static final int DIRECTORY = 0040000;
+    static final int LINK = 0120000;
 
-    /// All that a copy keeps of a file, except its content and its other names.
+    /// The sum of a file's name and [Attributes].
     ///
     /// @param privileged the extended attributes that rsync cannot set with the capabilities that it gets
     record Metadata(Sum sum, Map<String, byte[]> privileged) {
         static Metadata of(byte[] path, FileHandle file) throws IOException {
-            FileHandle.Facts facts = file.facts();
-            var bytes = new ByteArrayOutputStream(128);
-            var out = new DataOutputStream(bytes);
-            Wire.write(out, path);
-            out.writeInt(facts.mode());
-            out.writeLong(facts.user());
-            out.writeLong(facts.group());
-            out.writeLong(facts.isRegular() ? facts.sizeBytes() : 0);
-            out.writeLong(file.inode().modifiedNanos());
-            out.writeInt(facts.major());
-            out.writeInt(facts.minor());
-            Wire.write(out, kindOf(file) == LINK ? file.link() : new byte[0]);
-            SortedMap<String, byte[]> attributes = ExtendedAttributes.of(file);
-            attributes.keySet().removeIf(name -> !isPrivileged(name) && !isCopiedByRsync(name));
-            write(out, attributes);
-            attributes.keySet().removeIf(name -> !isPrivileged(name));
-            return new Metadata(Sum.of(bytes.toByteArray()), attributes);
+            Attributes attributes = Attributes.of(file);
+            Map<String, byte[]> privileged = new TreeMap<>(attributes.extended());
+            privileged.keySet().removeIf(name -> !isPrivileged(name));
+            return new Metadata(attributes.sum(path), privileged);
         }
 
-        private static boolean isCopiedByRsync(String name) {
+        static boolean isCopiedByRsync(String name) {
             return name.startsWith("user.")
                     || name.startsWith("system.posix_acl_")
                     || name.equals("security.capability");
@@ -70,21 +57,9 @@ record Entry(
                     || (name.startsWith("security.") && !name.matches("security\\.(capability|selinux|evm)"));
         }
 
-        private static void write(DataOutputStream out, Map<String, byte[]> attributes) throws IOException {
-            out.writeInt(attributes.size());
-            for (var each : attributes.entrySet()) {
-                Wire.write(out, each.getKey().getBytes(ISO_8859_1));
-                Wire.write(out, each.getValue());
-            }
-        }
-
         private static Metadata read(DataInputStream in) throws IOException {
             Sum sum = Sum.read(in);
-            Map<String, byte[]> privileged = new TreeMap<>();
-            for (int left = Wire.length(in, 256); left > 0; left--) {
-                String name = new String(Wire.bytes(in, 255), ISO_8859_1);
-                privileged.put(name, Wire.bytes(in, ExtendedAttributes.LONGEST_BYTES));
-            }
+            Map<String, byte[]> privileged = Attributes.readExtended(in);
             privileged.keySet().removeIf(name -> !isPrivileged(name));
             return new Metadata(sum, privileged);
         }
@@ -108,7 +83,7 @@ record Entry(
         out.writeLong(inode);
         out.writeLong(sizeBytes);
         metadata.sum().write(out);
-        Metadata.write(out, metadata.privileged());
+        Attributes.writeExtended(out, metadata.privileged());
         out.writeBoolean(content.isPresent());
         if (content.isPresent()) {
             content.get().write(out);

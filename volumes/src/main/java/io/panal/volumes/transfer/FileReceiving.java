@@ -22,26 +22,18 @@ import java.util.Set;
 
 /// The target's side of a pass that goes file by file; [FileSending] is the other.
 final class FileReceiving {
-    /// The parts of a patch.
-    static final int END = 0;
-
-    static final int DATA = 1;
-    static final int HOLE = 2;
-    static final int MORE_SUMS = 3;
-
-    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
     private final List<Entry> privileged = new ArrayList<>();
     private final List<String> large = new ArrayList<>();
     private final Wire wire;
     private final Tree tree;
-    private final Blocks blocks;
+    private final PatchReceiving patches;
     private final StoredSums sums;
     private final Arrival arrival;
 
     FileReceiving(Wire wire, Tree tree, Blocks blocks, StoredSums sums, Arrival arrival) {
         this.wire = wire;
         this.tree = tree;
-        this.blocks = blocks;
+        this.patches = new PatchReceiving(blocks, sums, arrival::add);
         this.sums = sums;
         this.arrival = arrival;
     }
@@ -199,91 +191,9 @@ final class FileReceiving {
         }
     }
 
-    /// Changes one file in place. What was written is read back for its sums.
     void patch() throws IOException {
-        String path = Entry.readPath(wire.in);
-        long size = wire.in.readLong();
-        long modifiedNanos = wire.in.readLong();
-        try (FileHandle file = tree.take(path);
-                OpenFile content = OpenFile.writing(file)) {
-            if (size <= Blocks.CHUNK_BYTES) {
-                sums.forget(file);
-                content.resize(0);
-                content.resize(size);
-                applyParts(content, Optional.empty(), size);
-                content.setModified(modifiedNanos);
-                return;
-            }
-            sums.of(file);
-            try (OpenFile row = sums.row(file)) {
-                resize(file, content, row, size);
-                applyParts(content, Optional.of(row), size);
-                content.setModified(modifiedNanos);
-                try (FileHandle patched = tree.take(path)) {
-                    sums.updated(patched, row);
-                }
-            }
-        }
-    }
-
-    private void resize(FileHandle file, OpenFile content, OpenFile row, long size) throws IOException {
-        long before = file.facts().sizeBytes();
-        if (before != size) {
-            content.resize(size);
-        }
-        if (before <= Blocks.CHUNK_BYTES) {
-            row.resize(0);
-            sums.update(content, row, 0, Blocks.CHUNK_BYTES);
-        } else if (size < before) {
-            row.resize(Blocks.sumBytes(size));
-            sums.update(content, row, (Blocks.count(size) - 1) * Blocks.BLOCK_BYTES, Blocks.BLOCK_BYTES);
-        }
-    }
-
-    private void applyParts(OpenFile content, Optional<OpenFile> row, long size) throws IOException {
-        long window = 0;
-        for (int part = MORE_SUMS; part != END; part = wire.in.readUnsignedByte()) {
-            if (part != MORE_SUMS) {
-                apply(part == HOLE, content, row);
-            } else if (row.isPresent() && window < size) {
-                sendSums(row.get(), window, Math.min(Blocks.WINDOW_BYTES, size - window));
-                window += Blocks.WINDOW_BYTES;
-            }
-        }
-        if (row.isPresent()) {
-            // The disk works while the source reads the next file.
-            content.beginWriteBack();
-        }
-    }
-
-    private void sendSums(OpenFile row, long position, long bytes) throws IOException {
-        boolean hasData = row.nextData(Blocks.sumBytes(position)) < Blocks.sumBytes(position + bytes);
-        wire.out.writeBoolean(hasData);
-        if (!hasData) {
-            wire.out.flush();
-            return;
-        }
-        MemorySegment found = blocks.chunk.asSlice(0, Blocks.sumBytes(bytes)).fill((byte) 0);
-        row.read(found, Blocks.sumBytes(position));
-        for (int index = 0; index < Blocks.count(bytes); index++) {
-            Sum.at(found, index).write(wire.out);
-        }
-        wire.out.flush();
-    }
-
-    private void apply(boolean isHole, OpenFile content, Optional<OpenFile> row) throws IOException {
-        long position = wire.in.readLong();
-        int length = Wire.length(wire.in, Blocks.CHUNK_BYTES);
-        if (isHole) {
-            content.punchHole(position, length);
-        } else {
-            wire.in.readFully(piece, 0, length);
-            MemorySegment.copy(piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
-            content.write(blocks.chunk.asSlice(0, length), position);
-            arrival.add(length);
-        }
-        if (row.isPresent()) {
-            sums.update(content, row.get(), position, length);
+        try (FileHandle file = tree.take(Entry.readPath(wire.in))) {
+            patches.patch(file, wire.in, Optional.of(wire.out));
         }
     }
 

@@ -24,7 +24,7 @@ final class FileSending implements AutoCloseable {
     private static final int FORGIVEN_FAILURES = 4;
 
     private final Blocks blocks = new Blocks();
-    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
+    private final PatchSending patches = new PatchSending(blocks);
     private final KnownSums whileStopped = new KnownSums();
     private final Wire wire;
     private final Pass pass;
@@ -162,7 +162,7 @@ final class FileSending implements AutoCloseable {
             return known.get();
         }
         try (OpenFile content = OpenFile.reading(file)) {
-            Optional<KnownSums> memory = memory(file, content);
+            Optional<KnownSums> memory = memory(file);
             Sum sum = blocks.readAll(content, file.facts().sizeBytes(), (_, _) -> {});
             memory.ifPresent(sums -> sums.remember(file, sum));
             return sum;
@@ -170,112 +170,51 @@ final class FileSending implements AutoCloseable {
     }
 
     /// Where the sum may be kept of a file that is read next; empty if the file could change and keep its times.
-    ///
-    /// A write through `mmap` changes the times only if the page was clean, so the pages are written back
-    /// first. File
-    /// systems without a disk never clean a page.
-    private Optional<KnownSums> memory(FileHandle file, OpenFile content) throws IOException {
+    private Optional<KnownSums> memory(FileHandle file) throws IOException {
         if (pass == Pass.LAST) {
             return Optional.of(whileStopped);
         }
+        return watch(file, fileSystem) ? Optional.of(settled) : Optional.empty();
+    }
+
+    /// A write through `mmap` changes the times only if the page was clean, so this writes the pages back. File
+    /// systems without a disk never clean a page.
+    ///
+    /// @return whether each change from now on gives the file another ctime
+    static boolean watch(FileHandle file, OpenFile.FileSystem fileSystem) throws IOException {
         if (fileSystem == OpenFile.FileSystem.OTHER || isYoung(file)) {
-            return Optional.empty();
+            return false;
         }
-        content.writeBack();
-        return Optional.of(settled);
+        if (file.facts().isRegular()) {
+            try (OpenFile content = OpenFile.reading(file)) {
+                content.writeBack();
+            }
+        }
+        return true;
     }
 
     /// Sends the blocks whose sums differ from the target's.
     ///
     /// @return whether there were any
     private boolean patch(String path, FileHandle file) throws IOException {
-        long size = file.facts().sizeBytes();
         Request.PATCH.write(wire);
         Entry.writePath(wire.out, path);
-        wire.out.writeLong(size);
-        wire.out.writeLong(file.inode().modifiedNanos());
-        boolean isLarge = size > Blocks.CHUNK_BYTES;
-        boolean isSent = false;
-        Sum total = Sum.ZERO;
-        try (OpenFile content = OpenFile.reading(file)) {
-            Optional<KnownSums> memory = memory(file, content);
-            long data = Blocks.nextChunk(content, 0);
-            Sum[] theirs = new Sum[0];
-            for (long position = 0; position < size; position += Blocks.CHUNK_BYTES) {
-                if (position % Blocks.WINDOW_BYTES == 0) {
-                    theirs = sums(position, size, isLarge);
-                }
-                int bytes = (int) Math.min(Blocks.CHUNK_BYTES, size - position);
-                data = data < position ? Blocks.nextChunk(content, position) : data;
-                if (data > position && theirs.length == 0) {
-                    continue;
-                }
-                if (data > position) {
-                    blocks.sums.fill((byte) 0);
-                } else {
-                    total = total.plus(blocks.read(content, position, bytes));
-                }
-                isSent |= sendDifferent(position, bytes, theirs);
-            }
-            wire.out.writeByte(FileReceiving.END);
-            if (memory.isPresent()) {
-                memory.get().remember(file, total);
-            }
-        }
-        return isSent;
+        Optional<KnownSums> memory = memory(file);
+        boolean[] isSent = {false};
+        Sum total = patches.send(
+                file, position -> sums(position, file.facts().sizeBytes()), (_, _) -> isSent[0] = true, wire.out);
+        memory.ifPresent(sums -> sums.remember(file, total));
+        return isSent[0];
     }
 
-    /// The target's sums for the window at `position`; none if it has only zeros there. It sends the first unasked,
-    /// and empties a small file.
-    private Sum[] sums(long position, long size, boolean isLarge) throws IOException {
-        if (!isLarge) {
-            return new Sum[0];
-        }
+    /// The target's sums for the window at `position`. It sends the first unasked.
+    private Sum[] sums(long position, long size) throws IOException {
         if (position + Blocks.WINDOW_BYTES < size) {
             // The next window's sums travel while this one is read.
-            wire.out.writeByte(FileReceiving.MORE_SUMS);
+            wire.out.writeByte(PatchReceiving.MORE_SUMS);
         }
         wire.out.flush();
-        long count = wire.in.readBoolean() ? Blocks.count(Math.min(Blocks.WINDOW_BYTES, size - position)) : 0;
-        Sum[] sums = new Sum[(int) count];
-        for (int index = 0; index < count; index++) {
-            sums[index] = Sum.read(wire.in);
-        }
-        return sums;
-    }
-
-    private boolean sendDifferent(long position, int bytes, Sum[] theirs) throws IOException {
-        int first = (int) (position % Blocks.WINDOW_BYTES / Blocks.BLOCK_BYTES);
-        int count = (int) Blocks.count(bytes);
-        boolean isSent = false;
-        for (int start = 0; start < count; ) {
-            int change = change(start, theirs, first);
-            int end = start + 1;
-            while (end < count && change(end, theirs, first) == change) {
-                end++;
-            }
-            if (change != FileReceiving.END) {
-                int offset = start * Blocks.BLOCK_BYTES;
-                int length = Math.min(end * Blocks.BLOCK_BYTES, bytes) - offset;
-                wire.out.writeByte(change);
-                wire.out.writeLong(position + offset);
-                wire.out.writeInt(length);
-                if (change == FileReceiving.DATA) {
-                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, piece, 0, length);
-                    wire.out.write(piece, 0, length);
-                }
-                isSent = true;
-            }
-            start = end;
-        }
-        return isSent;
-    }
-
-    /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
-    private int change(int index, Sum[] window, int first) {
-        Sum theirs = window.length == 0 ? Sum.ZERO : window[first + index];
-        Sum sum = Sum.at(blocks.sums, index);
-        return sum.equals(theirs) ? FileReceiving.END : sum.equals(Sum.ZERO) ? FileReceiving.HOLE : FileReceiving.DATA;
+        return StoredSums.receive(position, size, wire.in);
     }
 
     @Override

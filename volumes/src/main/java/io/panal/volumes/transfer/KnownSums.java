@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The sums of files' contents, each valid as long as its file has the same inode, size and times.
 final class KnownSums {
@@ -37,6 +38,10 @@ final class KnownSums {
 
     void forget(FileHandle file) {
         byInode.remove(file.inode().number());
+    }
+
+    void retain(Set<Long> inodes) {
+        byInode.keySet().retainAll(inodes);
     }
 
     boolean isEmpty() {

@@ -129,7 +129,7 @@ record SettledTrees(Map<String, Sums> byPath) {
         }
     }
 
-    private static Sum version(FileHandle.Inode inode) {
+    static Sum version(FileHandle.Inode inode) {
         long low = new SplittableRandom(inode.number()).nextLong() ^ inode.changedNanos();
         var mixed = new SplittableRandom(low);
         return new Sum(mixed.nextLong(), mixed.nextLong());

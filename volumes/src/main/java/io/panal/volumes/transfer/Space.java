@@ -12,7 +12,11 @@ public enum Space {
     /// Another node's disk. A copy must not take the last bytes, which the daemon needs for its own files.
     OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
     /// The volume's own disk.
-    OF_SOURCE("the volume's disk", "free some space there (docker system prune)");
+    OF_SOURCE("the volume's disk", "free some space there (docker system prune)"),
+    /// The disk of a standby, whose rounds run while nobody watches.
+    OF_STANDBY("the standby's disk", "free some space there (docker system prune)"),
+    /// The volume's own disk, for what a round finds during its pause.
+    OF_PAUSE("the volume's disk", "free some space there (docker system prune)");
 
     private static final long TARGETS_RESERVE_BYTES = 16 << 20;
 
@@ -29,8 +33,13 @@ public enum Space {
         return Math.min(disk.getTotalSpace() / 10, 4L << 30);
     }
 
-    private long reserve(FileStore store) throws IOException {
-        return this == OF_TARGET ? TARGETS_RESERVE_BYTES : reserveBeside(store);
+    /// The bytes that a copy leaves free.
+    public long reserve(FileStore store) throws IOException {
+        return switch (this) {
+            case OF_TARGET -> TARGETS_RESERVE_BYTES;
+            case OF_SOURCE -> reserveBeside(store);
+            case OF_STANDBY, OF_PAUSE -> Math.max(TARGETS_RESERVE_BYTES, reserveBeside(store) / 4);
+        };
     }
 
     boolean isFree(Path staging, long bytes) throws IOException {
@@ -47,7 +56,7 @@ public enum Space {
                             Sizes.decimal(store.getUsableSpace()),
                             Sizes.decimal(bytes),
                             Sizes.decimal(reserve(store)),
-                            advice));
+                            advice), true);
         }
     }
 
@@ -57,7 +66,10 @@ public enum Space {
         return words.contains("no space left on device") || words.contains("disk quota exceeded");
     }
 
-    CopyRefusedException usedUp() {
-        return new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice));
+    /// A refusal if the failure says that the disk is full; otherwise the failure.
+    IOException explained(IOException failure) {
+        return isNamedIn(String.valueOf(failure.getMessage()))
+                ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice), true)
+                : failure;
     }
 }

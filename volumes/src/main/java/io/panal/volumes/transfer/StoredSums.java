@@ -1,23 +1,30 @@
 package io.panal.volumes.transfer;
 
+import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.system.SingleUseThread;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 
-/// The sums of what the target has read from its own files, so that the last pass need not read them again.
+/// The sums of what a node has read from its own files, so that the next pass or round need not read them again.
 ///
 /// A large file has a file with the sums of its blocks. The index says which sums are valid. It exists only between
 /// passes, and is written after all else is on the disk: a pass that fails in any way leaves no sums to trust.
 final class StoredSums {
+    private static final System.Logger LOG = System.getLogger(StoredSums.class.getName());
+
     private final KnownSums known = new KnownSums();
     private final Path directory;
     private final DurableFile index;
@@ -51,6 +58,18 @@ final class StoredSums {
         var bytes = new ByteArrayOutputStream();
         known.write(new DataOutputStream(bytes));
         index.write(bytes.toByteArray());
+    }
+
+    /// As [#save], also after an interrupt. Without the index, the next round only reads more.
+    void saveIfPossible() {
+        try {
+            boolean _ = SingleUseThread.run(() -> {
+                save();
+                return true;
+            });
+        } catch (IOException failed) {
+            LOG.log(System.Logger.Level.DEBUG, () -> "sums of a copy were not kept reason=" + failed.getMessage());
+        }
     }
 
     /// The sum of a regular file, which is read unless the sum is known.
@@ -93,22 +112,83 @@ final class StoredSums {
         store(row, position, bytes);
     }
 
-    private void store(OpenFile row, long position, int bytes) throws IOException {
+    /// Stores the sums of the chunk that was read last.
+    void store(OpenFile row, long position, int bytes) throws IOException {
         row.write(blocks.sums.asSlice(0, Blocks.sumBytes(bytes)), Blocks.sumBytes(position));
     }
 
-    /// Notes that the sums of the file's blocks are valid for the file as it is now.
-    void updated(FileHandle file, OpenFile row) throws IOException {
+    /// The sums for the window at `position` of a file with this size; none if it has only zeros there.
+    Sum[] window(OpenFile row, long position, long size) throws IOException {
+        long bytes = Math.min(Blocks.WINDOW_BYTES, size - position);
+        if (row.nextData(Blocks.sumBytes(position)) >= Blocks.sumBytes(position + bytes)) {
+            return new Sum[0];
+        }
+        MemorySegment found = blocks.chunk.asSlice(0, Blocks.sumBytes(bytes)).fill((byte) 0);
+        row.read(found, Blocks.sumBytes(position));
+        Sum[] sums = new Sum[(int) Blocks.count(bytes)];
+        Arrays.setAll(sums, index -> Sum.at(found, index));
+        return sums;
+    }
+
+    void storeWindow(OpenFile row, long position, Sum[] window) throws IOException {
+        for (int index = 0; index < window.length; index++) {
+            window[index].put(blocks.chunk, index);
+        }
+        row.write(blocks.chunk.asSlice(0, window.length * Blocks.sumBytes(1)), Blocks.sumBytes(position));
+    }
+
+    /// Sends a [#window].
+    void send(OpenFile row, long position, long size, DataOutputStream out) throws IOException {
+        Sum[] window = window(row, position, size);
+        out.writeBoolean(window.length > 0);
+        for (Sum sum : window) {
+            sum.write(out);
+        }
+        out.flush();
+    }
+
+    /// Reads what [#send] wrote.
+    static Sum[] receive(long position, long size, DataInputStream in) throws IOException {
+        long count = in.readBoolean() ? Blocks.count(Math.min(Blocks.WINDOW_BYTES, size - position)) : 0;
+        Sum[] sums = new Sum[(int) count];
+        for (int index = 0; index < count; index++) {
+            sums[index] = Sum.read(in);
+        }
+        return sums;
+    }
+
+    /// The sum of the content that a row describes.
+    Sum total(OpenFile row, long size) throws IOException {
         Sum total = Sum.ZERO;
-        for (long position = Blocks.nextChunk(row, 0);
-                position < Blocks.sumBytes(file.facts().sizeBytes()); ) {
+        for (long position = Blocks.nextChunk(row, 0); position < Blocks.sumBytes(size); ) {
             int count = row.read(blocks.chunk, position) / (int) Blocks.sumBytes(1);
             for (int each = 0; each < count; each++) {
                 total = total.plus(Sum.at(blocks.chunk, each));
             }
             position = Blocks.nextChunk(row, position + Blocks.CHUNK_BYTES);
         }
-        known.remember(file, total);
+        return total;
+    }
+
+    /// Keeps a file's sum, although the caller has changed its names or attributes since it took the handle.
+    void renew(FileHandle file) throws IOException {
+        Optional<Sum> sum = known.find(file);
+        if (sum.isPresent()) {
+            try (FileHandle changed = file.again()) {
+                known.remember(changed, sum.get());
+            }
+        }
+    }
+
+    /// Forgets all other files.
+    void retain(Set<Long> inodes) throws IOException {
+        known.retain(inodes);
+        for (Path row : Directories.list(directory)) {
+            String name = String.valueOf(row.getFileName());
+            if (Character.isDigit(name.charAt(0)) && !inodes.contains(Long.parseUnsignedLong(name))) {
+                Files.delete(row);
+            }
+        }
     }
 
     Optional<Sum> find(FileHandle file) {

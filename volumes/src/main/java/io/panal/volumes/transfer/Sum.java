@@ -28,6 +28,11 @@ record Sum(long low, long high) {
         return new Sum(sums.getAtIndex(JAVA_LONG, 2L * index), sums.getAtIndex(JAVA_LONG, 2L * index + 1));
     }
 
+    void put(MemorySegment sums, int index) {
+        sums.setAtIndex(JAVA_LONG, 2L * index, low);
+        sums.setAtIndex(JAVA_LONG, 2L * index + 1, high);
+    }
+
     Sum plus(Sum other) {
         return new Sum(low + other.low, high + other.high);
     }

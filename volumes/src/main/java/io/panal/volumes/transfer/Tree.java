@@ -134,13 +134,31 @@ record Tree(Path top, Set<String> skipped) {
         }
     }
 
+    /// Creates an empty file of any kind, for its owner only.
+    void create(String path, Attributes like) throws IOException {
+        byte[] name = name(path).getBytes(ISO_8859_1);
+        try (FileHandle parent = take(parent(path))) {
+            switch (like.kind()) {
+                case Entry.DIRECTORY -> create(path, true);
+                case Entry.LINK -> parent.createSymbolicLink(name, like.link().getBytes(ISO_8859_1));
+                default -> parent.createNode(name, like.kind() | 0600, like.device().major(), like.device().minor());
+            }
+        }
+    }
+
+    void link(String path, FileHandle file) throws IOException {
+        try (FileHandle parent = take(parent(path))) {
+            parent.createHardLink(name(path).getBytes(ISO_8859_1), file);
+        }
+    }
+
     void delete(String path) throws IOException {
         try (FileHandle parent = take(parent(path))) {
             FileTrees.delete((parent.path() + "/" + name(path)).getBytes(ISO_8859_1));
         }
     }
 
-    private static String parent(String path) {
+    static String parent(String path) {
         return path.substring(0, Math.max(0, path.lastIndexOf('/')));
     }
 

@@ -71,11 +71,16 @@ public final class VolumeReceiver {
             try (var blocks = new Blocks()) {
                 new VolumeReceiver(pass, wire, place, progress, space).serve(blocks);
             } catch (IOException failure) {
-                throw Space.isNamedIn(String.valueOf(failure.getMessage())) ? space.usedUp() : failure;
+                throw space.explained(failure);
             } finally {
                 IN_USE.remove(place);
             }
         });
+    }
+
+    /// The first pass of a standby, on a wire that runs.
+    static void seed(Wire wire, Path staging, Blocks blocks) throws IOException, InterruptedException {
+        new VolumeReceiver(Pass.FIRST, wire, staging, (_, _) -> {}, Space.OF_STANDBY).serve(blocks);
     }
 
     private void serve(Blocks blocks) throws IOException, InterruptedException {

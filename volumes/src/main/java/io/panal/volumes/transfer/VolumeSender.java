@@ -89,7 +89,8 @@ public final class VolumeSender implements Closeable {
         }
     }
 
-    private void lead(Pass pass, Wire wire) throws IOException, InterruptedException {
+    /// One pass, on a wire that runs.
+    void lead(Pass pass, Wire wire) throws IOException, InterruptedException {
         Rsync.require("source");
         if (!Files.isDirectory(tree.top())) {
             throw new CopyRefusedException("the volume's directory %s does not exist".formatted(tree.top()));

@@ -106,6 +106,10 @@ final class Copies {
                 .start();
     }
 
+    static List<String> described(Path data) throws IOException, InterruptedException {
+        return python(data, DESCRIBE).lines().toList();
+    }
+
     static void assertCopied(Path data, Path staging) throws IOException, InterruptedException {
         assertThat(python(staging.resolve("_data"), DESCRIBE).lines().toList())
                 .isEqualTo(python(data, DESCRIBE).lines().toList());
@@ -158,7 +162,7 @@ final class Copies {
         return bytes.get();
     }
 
-    private static Socket counting(ServerSocket server, AtomicLong bytes) throws IOException {
+    static Socket counting(ServerSocket server, AtomicLong bytes) throws IOException {
         return new Socket(server.getInetAddress(), server.getLocalPort()) {
             @Override
             public InputStream getInputStream() throws IOException {

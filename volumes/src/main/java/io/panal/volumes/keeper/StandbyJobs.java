@@ -1,0 +1,275 @@
+package io.panal.volumes.keeper;
+
+import io.panal.core.agent.TaskImage;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.volumes.transfer.CopyRefusedException;
+import io.panal.volumes.transfer.StandbyCopy;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Renews, hands over and deletes the standbys that this node keeps. A standby has one job at a time.
+final class StandbyJobs {
+    private static final System.Logger LOG = System.getLogger(StandbyJobs.class.getName());
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final Duration PULL_RETRY_DELAY = Duration.ofSeconds(30);
+    /// Somebody may prune an image, but registries count the questions about a tag.
+    private static final Duration PULL_INTERVAL = Duration.ofMinutes(30);
+
+    private final KeeperHost host;
+    private final VolumeCopies copies;
+    private final Receptions receptions;
+    private final Runnable ended;
+    private final Map<String, Run<Goal>> runs = new ConcurrentHashMap<>();
+    private final Map<String, Run<Set<TaskImage>>> pulls = new ConcurrentHashMap<>();
+
+    private sealed interface Goal {
+        List<Id<Volume>> volumes();
+    }
+
+    private record TakeOver(List<Id<Volume>> volumes) implements Goal {}
+
+    private record Delete(List<Id<Volume>> volumes) implements Goal {}
+
+    private record Renew(List<Id<Volume>> volumes, long round, VolumeOrder.FromNode source) implements Goal {}
+
+    /// @param earlier the failure of the attempt before, which stands until this one has ended
+    private record Run<T>(T goal, Job job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
+        Optional<VolumeReports.Failed> failure() {
+            return job.news().isEmpty()
+                    ? earlier
+                    : job.news().filter(VolumeReports.Failed.class::isInstance).map(VolumeReports.Failed.class::cast);
+        }
+
+        boolean isOver() {
+            return job.news().isPresent() || !job.isRunning();
+        }
+    }
+
+    StandbyJobs(KeeperHost host, VolumeCopies copies, Receptions receptions, Runnable ended) {
+        this.host = host;
+        this.copies = copies;
+        this.receptions = receptions;
+        this.ended = ended;
+    }
+
+    /// Why the standby that an order makes the volume is not ready for that; empty if it is, or if there is none.
+    Optional<String> delay(VolumeOrder order) {
+        if (!(order.role() instanceof VolumeOrder.Own ownership)) {
+            return Optional.empty();
+        }
+        Path place = copies.incoming(order.volume(), ownership.arrival());
+        if (!StandbyCopy.isAt(place) || copies.isWhole(place)) {
+            return Optional.empty();
+        }
+        return Optional.of(Optional.ofNullable(runs.get(ownership.arrival()))
+                .filter(run -> run.goal() instanceof TakeOver)
+                .flatMap(Run::failure)
+                .map(failed -> "its standby cannot finish its last round: " + failed.why())
+                .orElse("its standby finishes its last round"));
+    }
+
+    /// Begins what the orders ask for, and cancels all else.
+    List<VolumeReports.Report> follow(List<VolumeOrder> orders) {
+        Map<String, List<VolumeOrder>> groups = new TreeMap<>();
+        Stream.concat(runs.keySet().stream(), pulls.keySet().stream()).forEach(id -> groups.put(id, new ArrayList<>()));
+        for (VolumeOrder order : orders) {
+            standby(order).ifPresent(id -> groups.computeIfAbsent(id, _ -> new ArrayList<>()).add(order));
+        }
+        List<VolumeReports.Report> reports = new ArrayList<>();
+        groups.forEach((id, group) -> {
+            Optional<Goal> goal = goal(id, group);
+            Optional<Run<Goal>> run = pursue(runs, id, goal, desired -> _ -> work(id, desired));
+            Set<TaskImage> images = kept(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
+            Optional<VolumeReports.Failed> pull = pursue(
+                            pulls, id, images.isEmpty() ? Optional.empty() : Optional.of(images), desired -> _ -> pull(id, desired))
+                    .flatMap(Run::failure);
+            Optional<VolumeReports.News> result = run.filter(latest -> latest.goal() instanceof Renew).flatMap(latest -> latest.job().news());
+            for (VolumeOrder order : group) {
+                news(order, result, pull).forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
+            }
+        });
+        return reports;
+    }
+
+    private Optional<String> standby(VolumeOrder order) {
+        return switch (order.role()) {
+            case VolumeOrder.KeepStandby keep -> Optional.of(keep.standby());
+            case VolumeOrder.DeleteStandby(String id) -> Optional.of(id);
+            case VolumeOrder.Own ownership -> delay(order).map(_ -> ownership.arrival());
+            case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _ -> Optional.empty();
+        };
+    }
+
+    private static Stream<VolumeOrder.KeepStandby> kept(List<VolumeOrder> group) {
+        return group.stream().map(VolumeOrder::role).filter(VolumeOrder.KeepStandby.class::isInstance).map(VolumeOrder.KeepStandby.class::cast);
+    }
+
+    private static List<Id<Volume>> volumes(List<VolumeOrder> group, Class<? extends VolumeOrder.Role> role) {
+        return group.stream().filter(order -> role.isInstance(order.role())).map(VolumeOrder::volume).toList();
+    }
+
+    private Optional<Goal> goal(String id, List<VolumeOrder> group) {
+        List<Id<Volume>> owned = volumes(group, VolumeOrder.Own.class);
+        if (!owned.isEmpty()) {
+            return Optional.of(new TakeOver(owned));
+        }
+        List<Id<Volume>> deleted = volumes(group, VolumeOrder.DeleteStandby.class).stream()
+                .filter(volume -> Files.exists(copies.incoming(volume, id)))
+                .toList();
+        if (!deleted.isEmpty()) {
+            return Optional.of(new Delete(deleted));
+        }
+        return kept(group).filter(keep -> keep.round() > 0).findFirst().flatMap(keep -> keep.source()
+                .map(source -> new Renew(volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source)));
+    }
+
+    /// @return the run for this goal; empty while the one before it ends
+    private <T> Optional<Run<T>> pursue(Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, Job.Work> work) {
+        Optional<Run<T>> last = Optional.ofNullable(all.get(id));
+        Optional<Run<T>> same = last.filter(run -> goal.equals(Optional.of(run.goal())));
+        if (same.isPresent() && !isDueAgain(same.get())) {
+            return same;
+        }
+        if (last.isPresent() && !last.get().isOver()) {
+            last.get().job().cancel();
+            return Optional.empty();
+        }
+        Optional<Run<T>> next = goal.map(desired -> new Run<>(
+                desired, new Job(id, work.apply(desired), ended), Stopwatch.started(), same.flatMap(Run::failure)));
+        next.ifPresentOrElse(run -> all.put(id, run), () -> all.remove(id));
+        return next;
+    }
+
+    private static boolean isDueAgain(Run<?> run) {
+        return run.isOver()
+                && switch (run.goal()) {
+                    // The leader orders the next round; one without news was cancelled.
+                    case Renew _ -> run.job().news().isEmpty();
+                    case Goal _ -> run.age().hasReached(RETRY_DELAY);
+                    default -> run.age().hasReached(run.failure().isPresent() ? PULL_RETRY_DELAY : PULL_INTERVAL);
+                };
+    }
+
+    private List<VolumeReports.News> news(VolumeOrder order, Optional<VolumeReports.News> result, Optional<VolumeReports.Failed> pull) {
+        List<VolumeReports.News> news = new ArrayList<>();
+        if (order.role() instanceof VolumeOrder.DeleteStandby(String id) && !Files.exists(copies.incoming(order.volume(), id)) && !uses(copies.incoming(order.volume(), id))) {
+            news.add(new VolumeReports.NoStandby(id));
+        }
+        if (order.role() instanceof VolumeOrder.KeepStandby keep) {
+            boolean isWhole = isWhole(keep.standby(), order.volume());
+            result.map(latest -> switch (latest) {
+                        case VolumeReports.Failed(String id, String reason) -> new VolumeReports.RoundFailed(id, keep.round(), reason, false);
+                        case VolumeReports.RoundDone done when !isWhole ->
+                            new VolumeReports.RoundFailed(done.standby(), done.round(), "the round's copy of the volume is missing", false);
+                        default -> latest;
+                    })
+                    .ifPresent(news::add);
+            pull.ifPresent(news::add);
+            if (!isWhole) {
+                news.add(new VolumeReports.NoStandby(keep.standby()));
+            }
+        }
+        return news;
+    }
+
+    private boolean isWhole(String id, Id<Volume> volume) {
+        try {
+            return copies.standby(id).whole().contains(volume.value());
+        } catch (IOException damaged) {
+            LOG.log(System.Logger.Level.DEBUG, () -> "could not read a standby reason=" + damaged.getMessage());
+            return false;
+        }
+    }
+
+    /// Only the news of a round reach the leader; the disk shows what the others have done.
+    private VolumeReports.News work(String id, Goal goal) throws IOException, InterruptedException {
+        return switch (goal) {
+            case Renew renew -> renew(id, renew);
+            case TakeOver(List<Id<Volume>> volumes) -> SingleUseThread.run(() -> {
+                StandbyCopy standby = copies.standby(id);
+                standby.complete();
+                Set<String> whole = standby.whole();
+                for (Id<Volume> volume : volumes) {
+                    if (whole.contains(volume.value())) {
+                        copies.markWhole(copies.incoming(volume, id));
+                    } else {
+                        StandbyCopy.giveUp(copies.incoming(volume, id));
+                    }
+                }
+                return new VolumeReports.Released();
+            });
+            case Delete(List<Id<Volume>> volumes) -> SingleUseThread.run(() -> {
+                for (Id<Volume> volume : volumes) {
+                    copies.discard(copies.incoming(volume, id));
+                }
+                return new VolumeReports.Released();
+            });
+        };
+    }
+
+    private VolumeReports.News renew(String id, Renew goal) throws IOException, InterruptedException {
+        StandbyCopy standby = copies.standby(id);
+        boolean hasRound = goal.volumes().stream().anyMatch(volume -> isWhole(id, volume));
+        if (!hasRound || standby.lastRound().number() < goal.round()) {
+            for (Id<Volume> volume : goal.volumes()) {
+                copies.unmarkWhole(copies.incoming(volume, id));
+            }
+            try (Socket socket = receptions.connect(goal.source(), new StandbySources.Request(id, goal.round()).text())) {
+                standby.receive(goal.round(), goal.volumes().stream().map(Id::value).toList(), socket);
+            } catch (CopyRefusedException refused) {
+                return new VolumeReports.RoundFailed(id, goal.round(), String.valueOf(refused.getMessage()), refused.isFull());
+            }
+        }
+        StandbyCopy.Round last = standby.lastRound();
+        if (last.number() != goal.round()) {
+            throw new IOException("the standby has the later round %d already".formatted(last.number()));
+        }
+        return new VolumeReports.RoundDone(id, last.number(), last.capturedAfter(), last.pause());
+    }
+
+    private VolumeReports.News pull(String id, Set<TaskImage> images) throws InterruptedException {
+        VolumeReports.News news = new VolumeReports.Released();
+        for (TaskImage image : images) {
+            try {
+                host.pull(image);
+            } catch (IOException failed) {
+                news = new VolumeReports.Failed(
+                        id, "the standby's node cannot get image %s (%s): push it to a registry".formatted(image.reference(), failed.getMessage()));
+            }
+        }
+        return news;
+    }
+
+    /// Whether a job may write to a directory of [VolumeCopies#incoming].
+    boolean uses(Path place) {
+        return runs.entrySet().stream().anyMatch(run -> !run.getValue().isOver() && run.getValue().goal().volumes().stream()
+                .anyMatch(volume -> copies.incoming(volume, run.getKey()).equals(place)));
+    }
+
+    boolean isBusy() {
+        return runs.values().stream().anyMatch(run -> !run.isOver());
+    }
+
+    void cancel() {
+        runs.values().forEach(run -> run.job().cancel());
+        pulls.values().forEach(run -> run.job().cancel());
+    }
+}

@@ -1,0 +1,189 @@
+package io.panal.volumes.keeper;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.system.Held;
+import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.transfer.CopyRefusedException;
+import io.panal.volumes.transfer.Pause;
+import io.panal.volumes.transfer.RoundSender;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import io.panal.kernel.time.Deadline;
+
+/// Sends rounds of this node's volumes to their standbys. Thread-safe.
+final class StandbySources {
+    private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) ROUND");
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    /// How long the standby's node waits for this one to get the same orders.
+    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(20);
+    /// The standby's node may begin a round again, but cannot keep the tasks paused that way.
+    private static final int PAUSES_MAX = 6;
+
+    private final VolumeCopies copies;
+    private final VolumeBackups backups;
+    private final Map<String, Standby> standbys = new ConcurrentHashMap<>();
+    private volatile List<Served> served = List.of();
+
+    private record Served(VolumeOrder order, VolumeOrder.ServeStandby serve) {}
+
+    /// What lasts between rounds. A new connection ends the one before, whose other end has given up.
+    private static final class Standby {
+        private final ReentrantLock turn = new ReentrantLock();
+        private final AtomicReference<Optional<Sending>> latest = new AtomicReference<>(Optional.empty());
+        /// The epoch of the sums in each directory that this daemon has filled.
+        private final Map<Path, Long> scratches = new HashMap<>();
+
+        private long pausedRound;
+        private int pauses;
+    }
+
+    /// What the standby's node asks for.
+    record Request(String standby, long round) {
+        /// @return empty for another kind of request
+        static Optional<Request> parse(String text) {
+            Matcher parts = REQUEST.matcher(text);
+            return parts.matches()
+                    ? Optional.of(new Request(parts.group(1), Long.parseLong(parts.group(2))))
+                    : Optional.empty();
+        }
+
+        String text() {
+            return standby + " " + round + " ROUND";
+        }
+    }
+
+    StandbySources(VolumeCopies copies, VolumeBackups backups) {
+        this.copies = copies;
+        this.backups = backups;
+    }
+
+    /// Ends the rounds that these orders do not allow, without waiting.
+    ///
+    /// @param kept the orders of the volumes that are here
+    void follow(List<VolumeOrder> kept) {
+        served = kept.stream()
+                .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
+                        ? ownership.standby().map(serve -> new Served(order, serve)).stream()
+                        : Stream.<Served>empty())
+                .toList();
+        standbys.forEach((id, standby) -> {
+            standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
+            if (!standby.turn.isLocked() && served.stream().noneMatch(each -> each.serve().standby().equals(id))) {
+                standbys.remove(id);
+            }
+        });
+    }
+
+    boolean uses(Path scratch) {
+        return served.stream().anyMatch(each -> scratch(each).equals(scratch));
+    }
+
+    private Path scratch(Served volume) {
+        return copies.outgoing(volume.order().volume(), volume.serve().standby());
+    }
+
+    /// @throws IOException if no order allows the request
+    VolumeKeeper.Response respond(Id<Node> target, Request request) throws IOException, InterruptedException {
+        Predicate<Served> isRequested = each -> each.serve().standby().equals(request.standby())
+                && each.serve().to().equals(target);
+        Served _ = await(isRequested);
+        return socket -> {
+            Standby standby = standbys.computeIfAbsent(request.standby(), _ -> new Standby());
+            var sending = new Sending(standby, isRequested, request.round(), socket);
+            standby.latest.getAndSet(Optional.of(sending)).ifPresent(Sending::cancel);
+            try (var _ = Held.lockInterruptibly(standby.turn)) {
+                RoundSender.send(socket, sending);
+            } finally {
+                standby.latest.updateAndGet(latest -> latest.filter(other -> !other.equals(sending)));
+            }
+        };
+    }
+
+    private Served await(Predicate<Served> test) throws IOException, InterruptedException {
+        for (Deadline end = Deadline.after(ORDER_TIMEOUT); !end.isOver(); Thread.sleep(POLL_INTERVAL)) {
+            Optional<Served> found = served.stream().filter(test).findFirst();
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        throw new IOException(
+                "the volume's node lacks the volume, or the order to send it: check its connection to the managers");
+    }
+
+    private final class Sending implements RoundSender.Source {
+        private final List<VolumeOrder> volumes = new CopyOnWriteArrayList<>();
+        private final Standby standby;
+        private final Predicate<Served> isRequested;
+        private final long round;
+        private final Socket socket;
+
+        Sending(Standby standby, Predicate<Served> isRequested, long round, Socket socket) {
+            this.standby = standby;
+            this.isRequested = isRequested;
+            this.round = round;
+            this.socket = socket;
+        }
+
+        boolean isAllowed() {
+            return served.stream().anyMatch(isRequested) && isEachServed(_ -> true);
+        }
+
+        private boolean isEachServed(Predicate<Served> test) {
+            return volumes.stream().allMatch(order -> served.stream()
+                    .filter(isRequested.and(test))
+                    .anyMatch(each -> each.order().volume().equals(order.volume()) && each.order().epoch() == order.epoch()));
+        }
+
+        /// Closing may wait for a writer.
+        void cancel() {
+            Thread _ = Thread.ofVirtual().name("standby-cancel").start(() -> Acceptor.drop(socket));
+        }
+
+        @Override
+        public RoundSender.Place find(String volume) throws IOException, InterruptedException {
+            Served found = await(isRequested.and(each -> each.order().volume().value().equals(volume)));
+            Path scratch = scratch(found);
+            if (standby.scratches.getOrDefault(scratch, 0L) != found.order().epoch()) {
+                Subvolumes.delete(scratch);
+                standby.scratches.put(scratch, found.order().epoch());
+            }
+            volumes.add(found.order());
+            return new RoundSender.Place(copies.data(found.order().name()), scratch);
+        }
+
+        @Override
+        public void awaitPermission() throws InterruptedException {
+            while (round == 0 || !isEachServed(each -> each.serve().round() == round)) {
+                Thread.sleep(POLL_INTERVAL);
+            }
+        }
+
+        @Override
+        public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+            standby.pauses = standby.pausedRound == round ? standby.pauses + 1 : 1;
+            standby.pausedRound = round;
+            if (standby.pauses > PAUSES_MAX) {
+                throw new CopyRefusedException("the tasks were paused %d times for this round".formatted(PAUSES_MAX));
+            }
+            return backups.whileFrozen(data, work);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.system.ExtendedAttributes;
+import io.panal.kernel.system.FileHandle;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// All that a copy keeps of a file, except its content and its names.
+///
+/// @param sizeBytes zero unless it is a regular file
+/// @param link the target of a symbolic link; each character is a byte
+record Attributes(
+        int mode, long user, long group, long sizeBytes, long modifiedNanos, Device device, String link, Map<String, byte[]> extended) {
+    private static final int LONGEST_LINK = 4096;
+
+    record Device(int major, int minor) {}
+
+    static Attributes of(FileHandle file) throws IOException {
+        FileHandle.Facts facts = file.facts();
+        return new Attributes(
+                facts.mode(),
+                facts.user(),
+                facts.group(),
+                facts.isRegular() ? facts.sizeBytes() : 0,
+                file.inode().modifiedNanos(),
+                new Device(facts.major(), facts.minor()),
+                Entry.kindOf(file) == Entry.LINK ? new String(file.link(), ISO_8859_1) : "",
+                copied(ExtendedAttributes.of(file)));
+    }
+
+    private static Map<String, byte[]> copied(Map<String, byte[]> all) {
+        all.keySet().removeIf(name -> !Entry.Metadata.isPrivileged(name) && !Entry.Metadata.isCopiedByRsync(name));
+        return all;
+    }
+
+    int kind() {
+        return mode & Entry.KIND;
+    }
+
+    long extendedBytes() {
+        return extended.entrySet().stream()
+                .mapToLong(each -> Tree.LINKED_BYTES + (long) each.getKey().length() + each.getValue().length)
+                .sum();
+    }
+
+    Sum sum() throws IOException {
+        return sum(new byte[0]);
+    }
+
+    Sum sum(byte[] path) throws IOException {
+        var bytes = new ByteArrayOutputStream(128);
+        var out = new DataOutputStream(bytes);
+        Wire.write(out, path);
+        write(out);
+        return Sum.of(bytes.toByteArray());
+    }
+
+    /// The owner comes first, because a new one clears capabilities and the setuid bit.
+    void applyTo(FileHandle file) throws IOException {
+        file.setOwner(user, group);
+        for (String name : copied(ExtendedAttributes.of(file)).keySet()) {
+            ExtendedAttributes.remove(file, name);
+        }
+        for (var each : extended.entrySet()) {
+            ExtendedAttributes.set(file, each.getKey(), each.getValue());
+        }
+        if (Entry.kindOf(file) != Entry.LINK) {
+            file.setPermissions(mode);
+        }
+        file.setModified(modifiedNanos);
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeInt(mode);
+        out.writeLong(user);
+        out.writeLong(group);
+        out.writeLong(sizeBytes);
+        out.writeLong(modifiedNanos);
+        out.writeInt(device.major());
+        out.writeInt(device.minor());
+        Wire.write(out, link.getBytes(ISO_8859_1));
+        writeExtended(out, extended);
+    }
+
+    static Attributes read(DataInputStream in) throws IOException {
+        return new Attributes(
+                in.readInt(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                new Device(in.readInt(), in.readInt()),
+                new String(Wire.bytes(in, LONGEST_LINK), ISO_8859_1),
+                readExtended(in));
+    }
+
+    static void writeExtended(DataOutputStream out, Map<String, byte[]> extended) throws IOException {
+        out.writeInt(extended.size());
+        for (var each : extended.entrySet()) {
+            Wire.write(out, each.getKey().getBytes(ISO_8859_1));
+            Wire.write(out, each.getValue());
+        }
+    }
+
+    static Map<String, byte[]> readExtended(DataInputStream in) throws IOException {
+        Map<String, byte[]> extended = new TreeMap<>();
+        for (int left = Wire.length(in, 256); left > 0; left--) {
+            String name = new String(Wire.bytes(in, 255), ISO_8859_1);
+            extended.put(name, Wire.bytes(in, ExtendedAttributes.LONGEST_BYTES));
+        }
+        // The kernel would read only the beginning of such a name.
+        extended.keySet().removeIf(name -> name.contains("\0"));
+        return copied(extended);
+    }
+}

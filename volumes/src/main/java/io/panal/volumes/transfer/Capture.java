@@ -1,0 +1,359 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// One round of one volume on its own node; [Journal] is the other side.
+///
+/// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have changed
+/// since the one before. Only the names of the last scan count.
+final class Capture {
+    private final Map<String, Name> names = new HashMap<>();
+    /// The standby's large files by their attributes, which a new name does not change.
+    private final Map<Sum, Copy> large = new HashMap<>();
+
+    private final Map<Long, Copy> byInode = new HashMap<>();
+    private final OpenFile.FileSystem fileSystem;
+    private final StoredSums sums;
+    private final Blocks blocks;
+    private final PatchSending patches;
+    private final ListBudget budget;
+    private int staged;
+    private int scans;
+    private boolean isPatched;
+
+    /// A file of the standby, as it will be after the changes so far.
+    private static final class Copy {
+        private final int kind;
+        private String path;
+        private long sizeBytes;
+        private Sum attributes = Sum.ZERO;
+        private Sum content = Sum.ZERO;
+        /// The last scan that has met its original; 0 while it has none.
+        private int scan;
+        /// Its original's ctime, if each change shows in that.
+        private long watchedNanos = Long.MIN_VALUE;
+        /// What a patched file gets at the end.
+        private Optional<Attributes> unfinished = Optional.empty();
+
+        Copy(int kind, String path) {
+            this.kind = kind;
+            this.path = path;
+        }
+
+        boolean isLarge() {
+            return kind == Entry.REGULAR && sizeBytes > Blocks.CHUNK_BYTES;
+        }
+    }
+
+    /// A name that the standby has now.
+    private static final class Name {
+        private final Copy copy;
+        /// The last scan that has met it.
+        private int scan;
+
+        Name(Copy copy) {
+            this.copy = copy;
+        }
+    }
+
+    private record Directory(Attributes attributes, boolean isNew, boolean isInPlace) {}
+
+    Capture(OpenFile.FileSystem fileSystem, StoredSums sums, Blocks blocks, ListBudget budget) {
+        this.fileSystem = fileSystem;
+        this.sums = sums;
+        this.blocks = blocks;
+        this.budget = budget;
+        this.patches = new PatchSending(blocks);
+    }
+
+    /// Reads what [Journal#begin] wrote.
+    void begin(DataInputStream in) throws IOException {
+        Map<Long, Copy> theirs = new HashMap<>();
+        while (in.readBoolean()) {
+            Entry entry = Entry.read(in);
+            budget.spend(entry.path());
+            Copy copy = theirs.computeIfAbsent(entry.inode(), _ -> new Copy(entry.kind(), entry.path()));
+            copy.sizeBytes = entry.sizeBytes();
+            copy.attributes = entry.metadata().sum();
+            copy.content = entry.content().orElse(Sum.ZERO);
+            names.put(entry.path(), new Name(copy));
+            if (copy.isLarge()) {
+                large.put(copy.attributes, copy);
+            }
+        }
+    }
+
+    /// @param responses the standby's, while the tasks run; empty for a tree that holds still
+    Scan scan(Tree tree, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
+        scans++;
+        var scan = new Scan(tree, out, responses);
+        try {
+            tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::glance));
+        } catch (UncheckedIOException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+        }
+        // The files of a volume that was set aside meanwhile would look deleted.
+        tree.take("").close();
+        Change.END.write(out, "");
+        return scan;
+    }
+
+    /// One walk through the volume.
+    final class Scan {
+        private final Map<String, Directory> directories = new LinkedHashMap<>();
+        private final Map<String, Copy> links = new LinkedHashMap<>();
+        private final Set<String> changedDirectories = new HashSet<>();
+        private final ListBudget lists = new ListBudget();
+        private final Tree tree;
+        private final DataOutputStream out;
+        private final Optional<DataInputStream> responses;
+        private Sum version = Sum.ZERO;
+        private boolean isWatched = true;
+        private long entries;
+
+        private Scan(Tree tree, DataOutputStream out, Optional<DataInputStream> responses) {
+            this.tree = tree;
+            this.out = out;
+            this.responses = responses;
+        }
+
+        /// Two scans with the same version show the volume as it was between them. Empty if a file is too young.
+        Optional<Sum> version() {
+            return isWatched ? Optional.of(version) : Optional.empty();
+        }
+
+        /// Whether the standby is like the volume already.
+        boolean isUnchanged() {
+            return !isPatched && links.isEmpty() && changedDirectories.isEmpty() && entries == names.size();
+        }
+
+        /// A file that has not changed since the scan before takes one system call.
+        private void glance(byte[] bytes, FileHandle.Inode inode) {
+            try {
+                String path = new String(bytes, ISO_8859_1);
+                Copy copy = byInode.get(inode.number());
+                if (copy != null && copy.watchedNanos == inode.changedNanos()) {
+                    link(path, copy, meet(path, inode));
+                    return;
+                }
+                isWatched = false;
+                Optional<FileHandle> found = tree.find(path);
+                if (found.isPresent()) {
+                    try (FileHandle file = found.get()) {
+                        visit(bytes, file);
+                    }
+                }
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        /// @return what the standby has under this name
+        private Optional<Copy> meet(String path, FileHandle.Inode inode) throws IOException {
+            if (path.equals(Journal.STAGE)) {
+                throw new CopyRefusedException(
+                        "a standby needs the name %s for itself: rename that in the volume".formatted(path));
+            }
+            entries++;
+            version = version.plus(SettledTrees.version(inode));
+            Name name = names.get(path);
+            if (name == null) {
+                return Optional.empty();
+            }
+            name.scan = scans;
+            return Optional.of(name.copy);
+        }
+
+        private void visit(byte[] bytes, FileHandle file) throws IOException {
+            String path = new String(bytes, ISO_8859_1);
+            Optional<Copy> present = meet(path, file.inode());
+            if (!file.facts().isDirectory()) {
+                Copy earlier = byInode.get(file.inode().number());
+                link(path, earlier != null && earlier.scan == scans ? earlier : update(file, present), present);
+                return;
+            }
+            isWatched &= FileSending.watch(file, fileSystem);
+            Attributes attributes = Attributes.of(file);
+            lists.spend(path);
+            lists.spendBytes(attributes.extendedBytes());
+            boolean isNew = present.isEmpty() || present.get().kind != Entry.DIRECTORY;
+            directories.put(path, new Directory(attributes, isNew, isNew && isInPlace(file)));
+            if (isNew || !present.orElseThrow().attributes.equals(attributes.sum())) {
+                changedDirectories.add(path);
+            }
+        }
+
+        private void link(String path, Copy copy, Optional<Copy> present) throws IOException {
+            copy.scan = scans;
+            if (!present.equals(Optional.of(copy))) {
+                lists.spend(path);
+                links.put(path, copy);
+            }
+        }
+
+        /// Makes a file of the standby equal to this one. Sums decide, so a wrong guess only costs time.
+        private Copy update(FileHandle file, Optional<Copy> present) throws IOException {
+            boolean isFileWatched =
+                    sums.find(file).isPresent() || (responses.isPresent() && FileSending.watch(file, fileSystem));
+            Attributes attributes = Attributes.of(file);
+            Sum described = attributes.sum();
+            Optional<Copy> guess = Optional.ofNullable(byInode.get(file.inode().number()))
+                    .or(() -> present.filter(copy -> copy.scan == 0))
+                    .or(() -> Optional.ofNullable(large.get(described)).filter(copy -> copy.scan == 0));
+            Copy copy;
+            if (guess.isPresent() && guess.get().attributes.equals(described) && hasContent(file, guess.get().content)) {
+                copy = guess.get();
+            } else if (attributes.sizeBytes() > Blocks.CHUNK_BYTES) {
+                copy = patch(file, attributes, guess.filter(Copy::isLarge));
+            } else {
+                copy = create(file, attributes);
+                if (file.facts().isRegular()) {
+                    Change.PATCH.write(out, copy.path);
+                    copy.content = patches.send(file, _ -> new Sum[0], (_, _) -> {}, out);
+                }
+                finish(copy.path, attributes, copy.content, out);
+            }
+            isPatched |= !copy.attributes.equals(described);
+            copy.attributes = described;
+            copy.watchedNanos = isFileWatched ? file.inode().changedNanos() : Long.MIN_VALUE;
+            isWatched &= isFileWatched;
+            if (isFileWatched) {
+                sums.remember(file, copy.content);
+            }
+            byInode.put(file.inode().number(), copy);
+            return copy;
+        }
+
+        /// False for a large file whose sum is not known: it is read only once, while it is patched.
+        private boolean hasContent(FileHandle file, Sum expected) throws IOException {
+            long size = file.facts().sizeBytes();
+            Optional<Sum> known = file.facts().isRegular() ? sums.find(file) : Optional.of(Sum.ZERO);
+            if (known.isPresent() || size > Blocks.CHUNK_BYTES) {
+                return known.equals(Optional.of(expected));
+            }
+            try (OpenFile content = OpenFile.reading(file)) {
+                return blocks.readAll(content, size, (_, _) -> {}).equals(expected);
+            }
+        }
+
+        private Copy create(FileHandle file, Attributes attributes) throws IOException {
+            var copy = new Copy(attributes.kind(), nextPath());
+            Change.CREATE.write(out, copy.path);
+            attributes.write(out);
+            out.writeBoolean(isInPlace(file));
+            return copy;
+        }
+
+        /// The sums of the file's blocks from its last reading are the standby's, if they add up to its sum.
+        private Copy patch(FileHandle file, Attributes attributes, Optional<Copy> guess) throws IOException {
+            long size = attributes.sizeBytes();
+            sums.forget(file);
+            try (OpenFile row = sums.row(file)) {
+                boolean isKnown = guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
+                boolean isAsked = guess.isPresent() && !isKnown && responses.isPresent();
+                Copy copy = isKnown || isAsked ? guess.orElseThrow() : create(file, attributes);
+                stage(copy, out);
+                row.resize(isKnown ? Blocks.sumBytes(size) : 0);
+                if (isAsked) {
+                    askForSums(copy, row, size);
+                }
+                Change.PATCH.write(out, copy.path);
+                Sum content = patches.send(
+                        file, position -> sums.window(row, position, size), (position, bytes) -> sums.store(row, position, bytes), out);
+                isPatched |= !content.equals(copy.content);
+                copy.content = content;
+                copy.sizeBytes = size;
+                budget.spendBytes(attributes.extendedBytes());
+                copy.unfinished = Optional.of(attributes);
+                return copy;
+            }
+        }
+
+        private void askForSums(Copy copy, OpenFile row, long size) throws IOException {
+            Change.SUMS.write(out, copy.path);
+            out.writeLong(size);
+            out.flush();
+            for (long position = 0; position < size; position += Blocks.WINDOW_BYTES) {
+                sums.storeWindow(row, position, StoredSums.receive(position, size, responses.orElseThrow()));
+            }
+        }
+
+        /// Sends the names that this scan, the last one, has found. It reads nothing of the volume.
+        StandbyCopy.Top conclude(DataOutputStream to) throws IOException {
+            for (Copy copy : byInode.values()) {
+                if (copy.unfinished.isPresent()) {
+                    finish(copy.path, copy.unfinished.get(), copy.content, to);
+                }
+            }
+            for (var name : names.entrySet()) {
+                if (name.getValue().scan != scans) {
+                    changeName(Change.DELETE, name.getKey(), to);
+                }
+            }
+            for (var directory : directories.entrySet()) {
+                if (directory.getValue().isNew()) {
+                    changeName(Change.CREATE, directory.getKey(), to);
+                    directory.getValue().attributes().write(to);
+                    to.writeBoolean(directory.getValue().isInPlace());
+                }
+            }
+            for (var link : links.entrySet()) {
+                stage(link.getValue(), to);
+                changeName(Change.LINK, link.getKey(), to);
+                Entry.writePath(to, link.getValue().path);
+            }
+            for (var directory : directories.entrySet()) {
+                if (changedDirectories.contains(directory.getKey())) {
+                    finish(directory.getKey(), directory.getValue().attributes(), Sum.ZERO, to);
+                }
+            }
+            Change.END.write(to, "");
+            sums.retain(byInode.keySet());
+            return new StandbyCopy.Top(Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
+        }
+
+        private void changeName(Change change, String path, DataOutputStream to) throws IOException {
+            change.write(to, path);
+            changedDirectories.add(Tree.parent(path));
+        }
+    }
+
+    private boolean isInPlace(FileHandle file) throws IOException {
+        return fileSystem == OpenFile.FileSystem.BTRFS && Tree.isInPlace(file);
+    }
+
+    private String nextPath() {
+        staged++;
+        return Journal.STAGE + "/" + staged;
+    }
+
+    private void stage(Copy copy, DataOutputStream out) throws IOException {
+        if (!Tree.parent(copy.path).equals(Journal.STAGE)) {
+            String path = nextPath();
+            Change.LINK.write(out, path);
+            Entry.writePath(out, copy.path);
+            copy.path = path;
+        }
+    }
+
+    private static void finish(String path, Attributes attributes, Sum content, DataOutputStream out) throws IOException {
+        Change.FINISH.write(out, path);
+        attributes.write(out);
+        content.write(out);
+    }
+}

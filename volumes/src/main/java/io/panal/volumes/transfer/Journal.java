@@ -1,0 +1,282 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.OpenFile;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// One round of one volume on the standby's node; [Capture] is the other side.
+///
+/// New files are made in [#STAGE], where old ones that change or move get a second name. Each change that would touch
+/// the copy waits in a file. It names its files by the stage, so it can be applied again after a crash.
+final class Journal {
+    private static final System.Logger LOG = System.getLogger(Journal.class.getName());
+
+    /// It is inside the copy, because no hard link leaves a subvolume of btrfs.
+    static final String STAGE = ".panal-round";
+
+    private static final int NAME_BYTES = 512;
+    private static final int FILE_BYTES = 4096;
+
+    private final Tree tree;
+    private final Path file;
+    private final StoredSums sums;
+    private final SpaceMeter meter;
+    private final PatchReceiving patches;
+    private final boolean isBtrfs;
+    private Optional<DataOutputStream> waiting = Optional.empty();
+    private long growthBytes;
+
+    /// @param place has the copy as `_data`
+    Journal(Path place, Blocks blocks) throws IOException {
+        tree = new Tree(place.resolve("_data"));
+        file = place.resolve("journal");
+        sums = StoredSums.take(place.resolve("incoming/sums"), blocks);
+        meter = new SpaceMeter(Space.OF_STANDBY, place);
+        // A committed round may use the reserve.
+        patches = new PatchReceiving(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
+        isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
+    }
+
+    /// Tells the source what is really here, so that a round also repairs what somebody has changed.
+    void begin(DataOutputStream source) throws IOException {
+        Set<Long> inodes = new HashSet<>();
+        var budget = new ListBudget();
+        tree.walk((path, found) -> {
+            budget.spendBytes(Tree.LINKED_BYTES);
+            inodes.add(found.inode().number());
+            source.writeBoolean(true);
+            new Entry(
+                            new String(path, ISO_8859_1),
+                            Entry.kindOf(found),
+                            found.inode().number(),
+                            found.facts().sizeBytes(),
+                            new Entry.Metadata(Attributes.of(found).sum(), Map.of()),
+                            found.facts().isRegular() ? Optional.of(sums.of(found)) : Optional.empty(),
+                            false)
+                    .write(source);
+        });
+        source.writeBoolean(false);
+        source.flush();
+        sums.retain(inodes);
+        waiting = Optional.of(meter.create(file));
+        tree.create(STAGE, true);
+    }
+
+    /// Takes changes up to the next end. The copy stays as it is.
+    void receive(Wire wire, Runnable stepped) throws IOException {
+        for (Change change = Change.read(wire.in); ; change = Change.read(wire.in)) {
+            String path = Entry.readPath(wire.in);
+            if (change == Change.END) {
+                return;
+            }
+            if (change == Change.SUMS) {
+                sendSums(path, wire);
+            } else if (touchesCopy(path)) {
+                postpone(change, path, wire.in, waiting.orElseThrow());
+            } else {
+                meter.add(FILE_BYTES);
+                apply(change, path, wire.in);
+            }
+            stepped.run();
+        }
+    }
+
+    private boolean touchesCopy(String path) throws IOException {
+        if (!Tree.parent(path).equals(STAGE)) {
+            return true;
+        }
+        Optional<FileHandle> found = tree.find(path);
+        if (found.isEmpty()) {
+            return false;
+        }
+        try (FileHandle staged = found.get()) {
+            return staged.inode().links() > 1;
+        }
+    }
+
+    private void sendSums(String path, Wire wire) throws IOException {
+        long size = wire.in.readLong();
+        try (FileHandle found = tree.take(path);
+                OpenFile row = sums.row(found)) {
+            sums.of(found);
+            for (long position = 0; position < size; position += Blocks.WINDOW_BYTES) {
+                sums.send(row, position, size, wire.out);
+            }
+        }
+    }
+
+    private void postpone(Change change, String path, DataInputStream in, DataOutputStream out) throws IOException {
+        if (path.equals(STAGE) || (path.isEmpty() && change != Change.FINISH)) {
+            throw new IOException("the source tried to replace the copy's directory");
+        }
+        change.write(out, path);
+        switch (change) {
+            case CREATE -> {
+                Attributes.read(in).write(out);
+                out.writeBoolean(in.readBoolean());
+                growthBytes += FILE_BYTES;
+            }
+            case LINK -> {
+                Entry.writePath(out, Entry.readPath(in));
+                growthBytes += NAME_BYTES;
+            }
+            case PATCH -> {
+                try (FileHandle found = tree.take(path)) {
+                    growthBytes += patches.postpone(found, in, out);
+                }
+            }
+            case FINISH -> {
+                Attributes attributes = Attributes.read(in);
+                rehearse(attributes);
+                attributes.write(out);
+                Sum.read(in).write(out);
+            }
+            case DELETE, SUMS, END -> {}
+        }
+    }
+
+    /// What this file system cannot keep must fail before the commit.
+    private void rehearse(Attributes attributes) throws IOException {
+        String path = STAGE + "/trial";
+        tree.create(path, attributes);
+        try (FileHandle trial = tree.take(path)) {
+            attributes.applyTo(trial);
+            if (trial.facts().isRegular()) {
+                try (OpenFile content = OpenFile.writing(trial)) {
+                    content.resize(attributes.sizeBytes());
+                }
+            }
+        }
+        tree.delete(path);
+    }
+
+    /// Ends the file, which is not on the disk yet.
+    ///
+    /// @return about how much room it takes to apply it
+    long seal() throws IOException {
+        Change.END.write(waiting.orElseThrow(), "");
+        close();
+        return growthBytes;
+    }
+
+    /// Changes the copy, from the journal's beginning.
+    void replay(Runnable stepped) throws IOException {
+        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), Blocks.CHUNK_BYTES))) {
+            for (Change change = Change.read(in); change != Change.END; change = Change.read(in)) {
+                apply(change, Entry.readPath(in), in);
+                stepped.run();
+            }
+        }
+    }
+
+    private void apply(Change change, String path, DataInputStream in) throws IOException {
+        switch (change) {
+            case CREATE -> create(path, Attributes.read(in), in.readBoolean());
+            case LINK -> {
+                delete(path);
+                try (FileHandle linked = tree.take(Entry.readPath(in))) {
+                    tree.link(path, linked);
+                    sums.renew(linked);
+                }
+            }
+            case PATCH -> {
+                try (FileHandle found = tree.take(path)) {
+                    patches.patch(found, in, Optional.empty());
+                }
+            }
+            case FINISH -> finish(path, Attributes.read(in), Sum.read(in));
+            case DELETE -> delete(path);
+            case SUMS, END -> throw new IOException("the standby's journal is damaged");
+        }
+    }
+
+    private void create(String path, Attributes like, boolean isInPlace) throws IOException {
+        delete(path);
+        tree.create(path, like);
+        try (FileHandle made = tree.take(path)) {
+            sums.forget(made);
+            if (isBtrfs && Tree.isInPlace(made) != isInPlace) {
+                try (OpenFile open = OpenFile.reading(made)) {
+                    Btrfs.setInPlace(open, isInPlace);
+                }
+            }
+        }
+    }
+
+    private void finish(String path, Attributes attributes, Sum content) throws IOException {
+        try (FileHandle found = tree.take(path)) {
+            if (found.facts().isRegular() && !sums.of(found).equals(content)) {
+                throw new IOException("a file of the standby differs from what the source has sent: check its disk");
+            }
+            attributes.applyTo(found);
+            sums.renew(found);
+        }
+    }
+
+    private void delete(String path) throws IOException {
+        Optional<FileHandle> found = tree.find(path);
+        if (found.isPresent()) {
+            try (FileHandle deleted = found.get()) {
+                tree.delete(path);
+                sums.renew(deleted);
+            }
+        }
+    }
+
+    /// Deletes the journal and the stage, before a commit or after the replay.
+    ///
+    /// @param modifiedNanos the time of the copy's directory, which the stage has changed
+    void clear(long modifiedNanos) throws IOException {
+        Files.deleteIfExists(file);
+        if (Files.exists(tree.top().resolve(STAGE), LinkOption.NOFOLLOW_LINKS)) {
+            FileTrees.walk(tree.top().resolve(STAGE).toString().getBytes(UTF_8), (name, _) -> {
+                if (name.length > 0) {
+                    delete(STAGE + "/" + new String(name, ISO_8859_1));
+                }
+                return name.length == 0;
+            });
+            tree.delete(STAGE);
+        }
+        try (FileHandle top = tree.take("")) {
+            top.setModified(modifiedNanos);
+        }
+    }
+
+    StoredSums sums() {
+        return sums;
+    }
+
+    /// Gives the room of a round that was not committed back at once.
+    void abandon() throws IOException {
+        try {
+            close();
+        } catch (IOException full) {
+            LOG.log(System.Logger.Level.DEBUG, () -> "journal of a failed round is incomplete reason=" + full.getMessage());
+        }
+        Files.deleteIfExists(file);
+    }
+
+    private void close() throws IOException {
+        Optional<DataOutputStream> open = waiting;
+        waiting = Optional.empty();
+        if (open.isPresent()) {
+            open.get().close();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.panal.volumes.transfer;
+
+import io.panal.kernel.system.BlockOutput;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Counts what a round writes, and ends it before the disk is full.
+final class SpaceMeter {
+    private static final int STEP_BYTES = 1 << 20;
+
+    private final Space space;
+    private final Path directory;
+    private final FileStore disk;
+    private long uncheckedBytes;
+
+    SpaceMeter(Space space, Path directory) throws IOException {
+        this.space = space;
+        this.directory = directory;
+        this.disk = Files.getFileStore(directory);
+    }
+
+    void add(long bytes) throws IOException {
+        uncheckedBytes += bytes;
+        if (uncheckedBytes >= STEP_BYTES) {
+            uncheckedBytes = 0;
+            if (disk.getUsableSpace() - STEP_BYTES < space.reserve(disk)) {
+                space.require(directory, STEP_BYTES);
+            }
+        }
+    }
+
+    /// Writes a new file, whose bytes count.
+    DataOutputStream create(Path path) throws IOException {
+        OutputStream file = Files.newOutputStream(path);
+        var counted = new BlockOutput() {
+            @Override
+            public void write(byte[] bytes, int start, int length) throws IOException {
+                add(length);
+                file.write(bytes, start, length);
+            }
+
+            @Override
+            public void close() throws IOException {
+                file.close();
+            }
+        };
+        return new DataOutputStream(new BufferedOutputStream(counted, Blocks.CHUNK_BYTES));
+    }
+}

@@ -1,0 +1,277 @@
+package io.panal.volumes.transfer;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/// The copies of one standby on its node. One small file commits a round for all of them: until then they are as
+/// they were, and from then on their [Journal]s are applied, again if need be.
+///
+/// Only one thread at a time may change it; any may ask.
+public final class StandbyCopy {
+    private static final System.Logger LOG = System.getLogger(StandbyCopy.class.getName());
+    private static final String MARK = "standby";
+
+    private final DurableFile file;
+    private final Function<String, Path> places;
+    private final Runnable stepped;
+
+    /// The last whole round.
+    ///
+    /// @param number 0 if there is none
+    /// @param capturedAfter the time from its start to the moment that it shows, at most
+    public record Round(long number, Duration capturedAfter, Duration pause) {}
+
+    /// The directory of a volume.
+    record Top(long modifiedNanos, boolean isFilled) {}
+
+    record State(Round round, Map<String, Top> volumes, boolean isApplied) {
+        State only(Collection<String> whole) {
+            Map<String, Top> kept = new TreeMap<>(volumes);
+            kept.keySet().retainAll(whole);
+            return new State(round, kept, true);
+        }
+    }
+
+    /// @param places the directory of each volume, in which its copy is `_data`; all on the file system of `state`
+    public StandbyCopy(Path state, Function<String, Path> places) {
+        this(state, places, () -> {});
+    }
+
+    /// @param stepped called after each change on the disk
+    StandbyCopy(Path state, Function<String, Path> places, Runnable stepped) {
+        this.file = new DurableFile(state);
+        this.places = places;
+        this.stepped = stepped;
+    }
+
+    /// Whether a directory belongs to a standby, whole or not.
+    public static boolean isAt(Path place) {
+        return Files.exists(place.resolve(MARK));
+    }
+
+    /// Makes a directory no standby any more, as before it is deleted.
+    public static void giveUp(Path place) throws IOException {
+        new DurableFile(place.resolve(MARK)).remove();
+    }
+
+    private State state() throws IOException {
+        return file.load()
+                .map(bytes -> Codec.JSON.read(bytes, State.class))
+                .orElseGet(() -> new State(new Round(0, Duration.ZERO, Duration.ZERO), Map.of(), true));
+    }
+
+    private void save(State state) throws IOException {
+        file.save(Codec.JSON.write(state));
+        stepped.run();
+    }
+
+    public Round lastRound() throws IOException {
+        return state().round();
+    }
+
+    /// The volumes of the last round that nobody has deleted or emptied.
+    public Set<String> whole() throws IOException {
+        State state = state();
+        Set<String> whole = new TreeSet<>();
+        for (var volume : state.volumes().entrySet()) {
+            Path place = places.apply(volume.getKey());
+            Path data = place.resolve("_data");
+            if (isAt(place) && Files.isDirectory(data) && !(volume.getValue().isFilled() && Directories.isEmpty(data))) {
+                whole.add(volume.getKey());
+            }
+        }
+        return whole;
+    }
+
+    /// Makes a round. An interrupt cancels it, unless it is committed.
+    ///
+    /// @param from connected to a [RoundSender]
+    /// @throws CopyRefusedException also if the disk lacks room
+    public void receive(long round, List<String> volumes, Socket from) throws IOException, InterruptedException {
+        Wire wire = Wire.over(from, Wire.TIMEOUT);
+        var received = new AtomicReference<Optional<State>>(Optional.empty());
+        Map<String, Journal> journals = new LinkedHashMap<>();
+        try (var blocks = new Blocks()) {
+            try {
+                wire.run(() -> {
+                    Stopwatch age = Stopwatch.started();
+                    begin(volumes, wire, blocks, journals);
+                    received.set(Optional.of(receive(round, wire, journals, age)));
+                });
+                uninterrupted(() -> {
+                    sync();
+                    save(received.get().orElseThrow());
+                });
+            } finally {
+                uninterrupted(() -> end(journals));
+            }
+        } catch (IOException failure) {
+            throw Space.OF_STANDBY.explained(failure);
+        }
+    }
+
+    private void begin(List<String> volumes, Wire wire, Blocks blocks, Map<String, Journal> journals)
+            throws IOException, InterruptedException {
+        Rsync.require("standby's");
+        recoverOrGiveUp();
+        Set<String> whole = whole();
+        if (!whole.containsAll(volumes)) {
+            save(state().only(whole));
+        }
+        wire.out.writeInt(RoundSender.VERSION);
+        wire.out.writeInt(volumes.size());
+        for (String volume : volumes) {
+            Path place = places.apply(volume);
+            wire.out.writeUTF(volume);
+            wire.out.writeBoolean(whole.contains(volume));
+            wire.out.flush();
+            if (!whole.contains(volume)) {
+                new DurableFile(place.resolve(MARK)).write(new byte[0]);
+                VolumeReceiver.seed(wire, place, blocks);
+                stepped.run();
+            }
+            var journal = new Journal(place, blocks);
+            journals.put(volume, journal);
+            clear(volume, journal);
+            journal.begin(wire.out);
+        }
+    }
+
+    private State receive(long round, Wire wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
+        while (wire.in.readBoolean()) {
+            for (Journal journal : journals.values()) {
+                journal.receive(wire, stepped);
+            }
+        }
+        Map<String, Top> tops = new TreeMap<>();
+        long growthBytes = 0;
+        for (var journal : journals.entrySet()) {
+            journal.getValue().receive(wire, stepped);
+            tops.put(journal.getKey(), new Top(wire.in.readLong(), wire.in.readBoolean()));
+            growthBytes += journal.getValue().seal();
+        }
+        Space.OF_STANDBY.require(file.path(), growthBytes);
+        var made = new Round(round, within(wire.in.readLong(), age), within(wire.in.readLong(), age));
+        wire.out.writeBoolean(true);
+        return new State(made, tops, false);
+    }
+
+    private static Duration within(long millis, Stopwatch age) {
+        return Duration.ofMillis(Math.clamp(millis, 0, age.elapsed().toMillis()));
+    }
+
+    /// Applies the journals if the disk says that they are committed, and deletes them.
+    private void end(Map<String, Journal> journals) throws IOException {
+        if (journals.isEmpty()) {
+            return;
+        }
+        State state = state();
+        for (Journal journal : journals.values()) {
+            if (state.isApplied()) {
+                journal.abandon();
+            } else {
+                journal.replay(stepped);
+            }
+        }
+        sync();
+        if (!state.isApplied()) {
+            save(state.only(journals.keySet()));
+        }
+        for (var journal : journals.entrySet()) {
+            clear(journal.getKey(), journal.getValue());
+            journal.getValue().sums().saveIfPossible();
+        }
+    }
+
+    private void clear(String volume, Journal journal) throws IOException {
+        journal.clear(state().volumes().getOrDefault(volume, new Top(0, false)).modifiedNanos());
+        stepped.run();
+    }
+
+    /// Ends the round that a crash has left.
+    private void recover() throws IOException {
+        uninterrupted(() -> {
+            try (var blocks = new Blocks()) {
+                // A killed daemon's commit may not be on the disk yet.
+                sync();
+                Map<String, Journal> journals = new LinkedHashMap<>();
+                for (String volume : whole()) {
+                    journals.put(volume, new Journal(places.apply(volume), blocks));
+                }
+                end(journals);
+            }
+        });
+    }
+
+    /// A journal that cannot be applied would fail every round. The source is there, so the copy begins again.
+    private void recoverOrGiveUp() throws IOException {
+        try {
+            if (!state().isApplied()) {
+                recover();
+            }
+        } catch (IOException failure) {
+            if (Space.isNamedIn(String.valueOf(failure.getMessage()))) {
+                throw failure;
+            }
+            LOG.log(Level.WARNING, () -> "standby is damaged, and is copied again reason=" + failure.getMessage());
+            file.remove();
+        }
+    }
+
+    /// Leaves the whole copies as the last round has found their volumes, and on the disk, for a take-over.
+    public void complete() throws IOException {
+        if (whole().isEmpty()) {
+            return;
+        }
+        try {
+            recover();
+            uninterrupted(() -> {
+                for (String volume : whole()) {
+                    Subvolumes.delete(places.apply(volume).resolve("incoming"));
+                }
+                sync();
+            });
+        } catch (IOException failure) {
+            throw Space.OF_STANDBY.explained(failure);
+        }
+    }
+
+    private void sync() throws IOException {
+        try (OpenFile open = OpenFile.directory(file.path().resolveSibling(""))) {
+            open.syncFileSystem();
+        }
+        stepped.run();
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    private static void uninterrupted(Work work) throws IOException {
+        boolean _ = SingleUseThread.run(() -> {
+            work.run();
+            return true;
+        });
+    }
+}

@@ -1,0 +1,311 @@
+package io.panal.volumes.transfer;
+
+import static io.panal.volumes.transfer.Copies.python;
+import static io.panal.volumes.transfer.Copies.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.kernel.system.HostMounts;
+import io.panal.volumes.transfer.Copies.Connection;
+import io.panal.volumes.transfer.Copies.Side;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Rounds between real file systems on loop devices. A copy of a device's file is what a power failure would leave.
+@Timeout(200)
+class StandbyCopyTest {
+    private static final String SETTLE = "\nimport time\nwhile time.time() - os.stat('%s').st_ctime < 1.1: time.sleep(0.05)";
+
+    @TempDir
+    Path disks;
+
+    private final List<Path> mounted = new ArrayList<>();
+    private List<String> volumes = List.of("a");
+    private Pause.Work beforePause = () -> {};
+    private Pause.Work afterPause = () -> {};
+    private Wire.Work afterStep = () -> {};
+    private int pauses;
+    private long rounds;
+
+    private void disks(String from, String to) throws Exception {
+        for (var disk : Map.of("from", from, "to", to).entrySet()) {
+            String script = "truncate -s 200M $0.img; mkfs.$1 -q $2 $0.img; mkdir $0; mount -o loop $0.img $0";
+            run(disks, "sh", "-ec", script, disk.getKey(), disk.getValue(), disk.getValue().equals("ext4") ? "-b4096" : "-M");
+            mounted.add(disks.resolve(disk.getKey()));
+        }
+        Subvolumes.create(data("a"));
+        Subvolumes.create(data("b"));
+    }
+
+    @AfterEach
+    void unmount() throws IOException {
+        for (Path disk : mounted) {
+            HostMounts.unmount(disk);
+        }
+    }
+
+    private Path data(String volume) {
+        return disks.resolve("from/" + volume + "/_data");
+    }
+
+    private List<String> described(String disk) throws IOException, InterruptedException {
+        List<String> lines = new ArrayList<>();
+        for (String volume : volumes) {
+            lines.addAll(Copies.described(disks.resolve(disk + "/" + volume + "/_data")));
+        }
+        return lines;
+    }
+
+    private StandbyCopy standby(String disk, Wire.Work stepped) {
+        return new StandbyCopy(disks.resolve(disk + "/state"), disks.resolve(disk)::resolve, () -> {
+            try {
+                stepped.run();
+            } catch (IOException | InterruptedException failed) {
+                throw new AssertionError(failed);
+            }
+        });
+    }
+
+    private final class Source implements RoundSender.Source {
+        @Override
+        public RoundSender.Place find(String volume) {
+            return new RoundSender.Place(data(volume), data(volume).resolveSibling("scratch"));
+        }
+
+        @Override
+        public void awaitPermission() {}
+
+        @Override
+        public Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+            pauses++;
+            beforePause.run();
+            work.run();
+            afterPause.run();
+            return new Pause(Duration.ZERO, false);
+        }
+    }
+
+    /// @return the bytes that the standby's node has read
+    private long round() throws Exception {
+        var bytes = new AtomicLong();
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket target = Copies.counting(server, bytes);
+                Socket source = server.accept()) {
+            Side sending = Side.start(() -> RoundSender.send(source, new Source()));
+            try {
+                standby("to", afterStep).receive(++rounds, volumes, target);
+            } finally {
+                sending.thread().join();
+            }
+        }
+        return bytes.get();
+    }
+
+    /// A round whose pause comes after these changes, however slow the host is.
+    private long roundWithPause(String changes) throws Exception {
+        Process busy = Copies.startPython(data("a"), "import time\nos.utime('.'); print()\nwhile True: os.utime('.'); time.sleep(0.02)");
+        try {
+            busy.inputReader().readLine();
+            beforePause = () -> {
+                busy.destroyForcibly().waitFor();
+                python(data("a"), changes);
+            };
+            return round();
+        } finally {
+            busy.destroyForcibly().waitFor();
+            beforePause = () -> {};
+        }
+    }
+
+    private void assertEqual() throws Exception {
+        assertThat(described("to")).containsExactlyElementsOf(described("from"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ext4, ext4", "btrfs, btrfs"})
+    void allIsKeptAndOnlyChangesAreSent(String from, String to) throws Exception {
+        disks(from, to);
+        round();
+        python(data("a"), Copies.EVERYTHING + "os.mkdir('old'); put('old/still', noise(8 * M))");
+        round();
+        assertEqual();
+        assertThat(from.equals("btrfs") ? pauses : 0).as("pauses for one snapshot").isZero();
+        volumes = List.of("a", "b");
+        python(data("b"), Copies.EVERYTHING);
+        roundWithPause(Copies.CHANGES);
+        assertEqual();
+        python(data("a"), "os.rename('old', 'new')");
+        assertThat(roundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
+        assertEqual();
+        assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)")).contains("True");
+    }
+
+    @Test
+    void randomChangesBeforeAndDuringRoundsArrive() throws Exception {
+        disks("ext4", "ext4");
+        String changes = """
+                random.seed(%d)
+                def name(): return '/'.join(random.choices('pqrs', k=random.choice([1, 1, 2])))
+                def size(): return random.choice([0, 9, 8192, 262144, 262145, 300000, M, M + 77])
+                for _ in range(40):
+                    try: random.choice([
+                        lambda: put(name(), noise(size())), lambda: put(name(), noise(size()), size()),
+                        lambda: put(name(), bytes(size()), size()), lambda: os.truncate(name(), size()),
+                        lambda: os.rename(name(), name()), lambda: os.link(name(), name(), follow_symlinks=False),
+                        lambda: os.mkdir(name()), lambda: os.remove(name()), lambda: shutil.rmtree(name()),
+                        lambda: os.symlink(name(), name()), lambda: os.lchown(name(), size(), 1)])()
+                    except OSError: pass
+                """;
+        for (int seed = 0; seed < 60; seed += 2) {
+            python(data("a"), changes.formatted(seed));
+            roundWithPause(changes.formatted(seed + 1));
+            assertEqual();
+        }
+    }
+
+    @Test
+    void aQuietVolumeIsNotPausedButWritesThroughAnOldMappingArrive() throws Exception {
+        disks("ext4", "ext4");
+        Process service = Copies.startPython(data("a"), "put('db', noise(M)); mapped = mmap.mmap(os.open('db', os.O_RDWR), 0)\n"
+                + ("mapped[:8] = noise(8)" + SETTLE.formatted("db") + "\nprint(); input()\n").repeat(3));
+        try {
+            for (int turn = 0; turn < 3; turn++) {
+                assertThat(service.inputReader().readLine()).isEmpty();
+                round();
+                assertEqual();
+                assertThat(round()).isLessThan(200);
+                service.outputWriter().append('\n').flush();
+            }
+        } finally {
+            service.destroyForcibly().waitFor();
+        }
+        assertThat(pauses).isZero();
+    }
+
+    @Test
+    void aCrashAfterAnyStepLeavesAllVolumesOfOneRound() throws Exception {
+        disks("ext4", "ext4");
+        volumes = List.of("a", "b");
+        python(data("a"), "os.mkdir('d'); put('d/moved', noise(M)); put('x', noise(M)); put('y', noise(M)); put('small', b'1')");
+        python(data("b"), "put('log', noise(M))");
+        round();
+        List<String> before = described("from");
+        python(data("a"), "os.renames('d/moved', 'e/moved'); put('d', b'file'); os.truncate('x', M // 2); put('y', b'1', 5)");
+        python(data("b"), "put('log', noise(9000), M)");
+        Map<Long, Set<List<String>>> found = new TreeMap<>();
+        Path crashed = Files.createDirectory(disks.resolve("crashed"));
+        Path killed = disks.resolve("killed");
+        afterStep = () -> {
+            run(disks, "sh", "-ec", "cp to.img crashed.img; mount -o loop crashed.img crashed; mkdir killed; mount -t tmpfs none killed; cp -a to/. killed");
+            try {
+                for (String disk : List.of("crashed", "killed")) {
+                    StandbyCopy left = standby(disk, () -> {});
+                    left.complete();
+                    assertThat(left.whole()).containsExactly("a", "b");
+                    found.computeIfAbsent(left.lastRound().number(), _ -> new HashSet<>()).add(described(disk));
+                }
+            } finally {
+                HostMounts.unmount(crashed);
+                HostMounts.unmount(killed);
+                Files.delete(killed);
+                Files.delete(disks.resolve("crashed.img"));
+            }
+        };
+        roundWithPause("put('x', b'2', M); os.rename('x', 't'); os.rename('y', 'x'); os.rename('t', 'y'); put('small', b'2')");
+        assertThat(found).isEqualTo(Map.of(1L, Set.of(before), 2L, Set.of(described("from"))));
+    }
+
+    @Test
+    void aSourceThatFailsOrAFullDiskLeavesTheStandbyAsItWas() throws Exception {
+        disks("ext4", "ext4");
+        python(data("a"), "put('db', noise(20 * M))");
+        round();
+        List<String> before = described("to");
+        for (String disk : List.of("from", "to")) {
+            python(disks.resolve(disk), "os.posix_fallocate(os.open('ballast', os.O_CREAT | os.O_RDWR), 0, shutil.disk_usage('.').free - 25 * M)");
+            assertThatThrownBy(() -> roundWithPause("put('db', noise(20 * M), 0)"))
+                    .isInstanceOfSatisfying(CopyRefusedException.class, refused -> assertThat(refused.isFull()).isEqualTo(disk.equals("to")));
+            assertThat(described("to")).isEqualTo(before);
+            assertThat(Files.getFileStore(disks.resolve(disk)).getUsableSpace()).isGreaterThan(24 << 20);
+            Files.delete(disks.resolve(disk + "/ballast"));
+        }
+        afterPause = () -> {
+            throw new IOException("the source ends");
+        };
+        assertThatThrownBy(() -> roundWithPause("put('new', b'')")).hasMessage("the source ends");
+        assertThat(described("to")).isEqualTo(before);
+        afterPause = () -> {};
+        round();
+        assertEqual();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rm -r a, false", "rm a/_data/*, false", "rm state, false", "echo x >> a/_data/db; rm a/_data/small, true"})
+    void theNextRoundRepairsWhatSomebodyDidToTheStandby(String damage, boolean seemsWhole) throws Exception {
+        disks("ext4", "ext4");
+        python(data("a"), "put('db', noise(M)); put('small', b'1')");
+        round();
+        run(disks.resolve("to"), "sh", "-ec", damage);
+        assertThat(standby("to", afterStep).whole().contains("a")).isEqualTo(seemsWhole);
+        round();
+        assertEqual();
+    }
+
+    @Test
+    void aHostileSourceReachesNothingOutside() throws Exception {
+        disks("ext4", "ext4");
+        Path outside = Files.createDirectory(disks.resolve("to/outside"));
+        Files.writeString(outside.resolve("marker"), "untouched");
+        python(data("a"), "os.symlink('../../outside', 'directory'); os.symlink('../../outside/marker', 'link')");
+        List<String> before = Copies.described(outside);
+        for (String path : List.of("../../outside/marker", "directory/marker", "link")) {
+            for (Change change : List.of(Change.CREATE, Change.LINK, Change.PATCH, Change.FINISH, Change.DELETE)) {
+                round();
+                assertEqual();
+                try (var connection = Connection.open()) {
+                    Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
+                    Side.start(() -> wire.run(() -> attack(change, path, wire.out)));
+                    Side.start(() -> standby("to", afterStep).receive(++rounds, volumes, connection.target())).thread().join();
+                }
+                assertThat(Copies.described(outside)).as(change + " " + path).isEqualTo(before);
+                assertThat(Files.getAttribute(outside.resolve("marker"), "unix:nlink")).isEqualTo(1);
+            }
+        }
+    }
+
+    private static void attack(Change change, String path, DataOutputStream out) throws IOException {
+        out.writeBoolean(false);
+        change.write(out, change == Change.LINK ? "stolen" : path);
+        switch (change) {
+            case LINK -> Entry.writePath(out, path);
+            case PATCH -> out.write(new byte[17]);
+            case CREATE, FINISH -> {
+                new Attributes(0100777, 7, 7, 0, 0, new Attributes.Device(0, 0), "", Map.of("trusted.a", new byte[1])).write(out);
+                out.write(new byte[change == Change.CREATE ? 1 : 16]);
+            }
+            case DELETE, SUMS, END -> {}
+        }
+        Change.END.write(out, "");
+        out.write(new byte[25]);
+    }
+}
