@@ -31,6 +31,7 @@ import io.panal.containers.store.KeptBlobs;
 import io.panal.containers.store.LayerFiles;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.archive.TarEntry;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PrivateRoot;
 import io.panal.kernel.time.ActionTimes;
@@ -320,6 +321,25 @@ public final class Containers implements AutoCloseable {
         boolean _ = ask(id, new LifeRequest.Pause()).await();
     }
 
+    /// Announces a pause that no user has asked for: until the result is closed, [#exec] waits instead of failing.
+    ///
+    /// @return empty if the container is gone
+    public Optional<Held> announceBriefPause(String id) throws InterruptedException {
+        Optional<TrackedContainer> found = tracked.find(id);
+        return found.isEmpty() ? Optional.empty() : Optional.of(Held.lockInterruptibly(found.get().briefPause.writeLock()));
+    }
+
+    /// A container as it is outside such a pause.
+    public Container afterBriefPause(Container seen) {
+        Optional<TrackedContainer> found = tracked.find(seen.id());
+        if (found.isEmpty()) {
+            return seen;
+        }
+        try (var _ = Held.lock(found.get().briefPause.readLock())) {
+            return found.get().view();
+        }
+    }
+
     /// Continues all processes of a paused container.
     public void resume(String id) throws IOException {
         boolean _ = ask(id, new LifeRequest.Unpause()).await();
@@ -460,6 +480,13 @@ public final class Containers implements AutoCloseable {
     /// Runs another process in a running container.
     public Execution exec(String id, ExecPlan plan) throws IOException {
         var container = tracked.known(id);
+        try (var _ = Held.lock(container.briefPause.readLock())) {
+            return exec(container, plan);
+        }
+    }
+
+    private Execution exec(TrackedContainer container, ExecPlan plan) throws IOException {
+        String id = container.id();
         if (!(container.state() instanceof ContainerState.Running running)) {
             throw TrackedContainers.notRunning(id);
         }

@@ -35,6 +35,8 @@ final class HealthChecks implements AutoCloseable {
     private final LongAdder made = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Map<String, CountDownLatch> asking = new ConcurrentHashMap<>();
+    /// When each container's next check is due. It outlasts a pause, or frequent pauses would prevent all checks.
+    private final Map<String, Deadline> turns = new ConcurrentHashMap<>();
 
     HealthChecks(TrackedContainers tracked, Executions executions, Consumer<ContainerEvent> tell) {
         this.tracked = tracked;
@@ -47,11 +49,14 @@ final class HealthChecks implements AutoCloseable {
         switch (event) {
             case ContainerEvent.Started _, ContainerEvent.Resumed _ ->
                 tracked.find(event.id()).ifPresent(this::begin);
-            case ContainerEvent.Exited _, ContainerEvent.Paused _ -> end(event.id());
+            case ContainerEvent.Paused _ -> end(event.id());
+            case ContainerEvent.Exited _, ContainerEvent.Removed _ -> {
+                end(event.id());
+                turns.remove(event.id());
+            }
             case ContainerEvent.Created _,
                     ContainerEvent.Signalled _,
                     ContainerEvent.Stopped _,
-                    ContainerEvent.Removed _,
                     ContainerEvent.OutOfMemory _,
                     ContainerEvent.HealthChanged _ -> {}
         }
@@ -98,7 +103,7 @@ final class HealthChecks implements AutoCloseable {
             while (awaitTurn(
                     container,
                     plan,
-                    Deadline.after(plan.pause(health(container), !startPeriod.isOver())),
+                    turns.computeIfAbsent(container.id(), _ -> Deadline.after(plan.pause(health(container), !startPeriod.isOver()))),
                     new Watch(age, over))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
@@ -110,6 +115,7 @@ final class HealthChecks implements AutoCloseable {
                 if (over.getCount() == 0) {
                     return;
                 }
+                turns.remove(container.id());
                 if (probe.code() != 0 && isPaused(container)) {
                     continue;
                 }

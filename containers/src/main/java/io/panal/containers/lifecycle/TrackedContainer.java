@@ -36,6 +36,9 @@ final class TrackedContainer {
     private static final String HEALTH = "health.json";
 
     final ReentrantLock lock = new ReentrantLock(true);
+    /// Written during a pause that the daemon makes for itself, and read by those who wait for its end.
+    final ReentrantReadWriteLock briefPause = new ReentrantReadWriteLock(true);
+
     final String image;
     final Instant createdAt;
     final Path directory;

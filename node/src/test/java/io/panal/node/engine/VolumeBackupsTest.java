@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -383,6 +385,25 @@ class VolumeBackupsTest extends OnOneEngine {
                 .contains("unpause")
                 .doesNotContain("unhealthy");
         host.containers.remove(id, true);
+    }
+
+    @Test
+    void frequentPausesPreventNeitherHealthChecksNorCommands() throws Exception {
+        Path data = running("often", "exec sleep 1000");
+        host.docker.run("run -d --name sick -v often:/v --health-cmd false --health-interval 3s --health-retries 1 busybox sleep 1000".split(" "));
+        var commands = new FutureTask<>(() -> {
+            host.await("(unhealthy)", "ps", "--filter", "name=sick");
+            return Stream.of("a", "b", "c").map(word -> host.docker.run("exec", "sick", "echo", word).out().strip()).toList();
+        });
+        Thread.ofVirtual().start(commands);
+
+        while (!commands.isDone()) {
+            assertThat(backups.whileFrozen(List.of(data), () -> LockSupport.parkNanos(700_000_000)).isDisturbed()).isFalse();
+            LockSupport.parkNanos(700_000_000);
+        }
+
+        assertThat(commands.get()).containsExactly("a", "b", "c");
+        host.docker.run("rm", "-f", "often", "sick");
     }
 
     @Test

@@ -153,6 +153,7 @@ final class VolumeCommands {
     private List<Container> candidates(Path data, Run run) {
         return users.of(data).stream()
                 .filter(container -> mayRun(container, data, run))
+                .map(containers::afterBriefPause)
                 .filter(container -> !VolumeUsers.isPaused(container))
                 // Without its network, a trial's health check may never pass.
                 .filter(container -> container.plan().origin().owner() instanceof Owner.Trial

@@ -8,12 +8,14 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.MountPlan;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.Held;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.volumes.transfer.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -64,6 +66,7 @@ final class VolumeUsers {
     /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
     /// has paused stays so.
     Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+        List<Held> announced = new ArrayList<>();
         pausing.lockInterruptibly();
         try {
             thaw();
@@ -71,6 +74,9 @@ final class VolumeUsers {
                     .filter(container -> !isPaused(container))
                     .map(Container::id)
                     .toList();
+            for (String id : ids) {
+                containers.announceBriefPause(id).ifPresent(announced::add);
+            }
             frozen.write(String.join("\n", ids).getBytes(UTF_8));
             Stopwatch pause = Stopwatch.started();
             boolean isStill;
@@ -86,6 +92,7 @@ final class VolumeUsers {
             }
             return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
         } finally {
+            announced.forEach(Held::close);
             pausing.unlock();
         }
     }

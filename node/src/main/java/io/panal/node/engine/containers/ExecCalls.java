@@ -127,7 +127,7 @@ public final class ExecCalls {
 
     /// Finds a container that can run another process.
     private Container active(String name) throws IOException {
-        Container container = host.settled(name);
+        Container container = containers.afterBriefPause(host.settled(name));
         if (container.restarts().pending()) {
             throw new HttpRefusal(
                     409, "Container %s is restarting, wait until the container is running".formatted(container.id()));

@@ -1,0 +1,203 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// PostgreSQL under pgbench starts on its standby, after its nodes have died in the middle of rounds.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StandbyIT {
+    private static final String VOLUME = "shop_db";
+    private static final String STACK = """
+            services:
+              db:
+                image: %1$s
+                environment: {POSTGRES_HOST_AUTH_METHOD: trust, POSTGRES_INITDB_ARGS: --data-checksums, PGUSER: postgres}
+                ports: ["5432:5432"]
+                volumes: ["db:/var/lib/postgresql/data", "notes:/notes"]
+                healthcheck: {test: pg_isready -h 127.0.0.1 -t 30, interval: 2s, retries: 1, start_period: 2m}
+            volumes:
+              notes:
+              db:
+                labels: {io.panal.volume.standby: 5s, io.panal.volume.takeover: %2$s}
+            """;
+    private static final String SUMS = """
+            select sum(abalance) from pgbench_accounts union select sum(tbalance) from pgbench_tellers
+            union select sum(bbalance) from pgbench_branches union select sum(delta) from pgbench_history""";
+
+    private ThreeManagers swarm;
+    private Place place;
+
+    @BeforeAll
+    void start() throws Exception {
+        swarm = ThreeManagers.make("postgres");
+        place = swarm.place();
+        deploy("manual");
+        query("create table if not exists marks (name text)");
+        inDatabase("pgbench -i -q -s 2");
+    }
+
+    @AfterAll
+    void remove() {
+        swarm.close();
+    }
+
+    private void deploy(String takeover) throws IOException {
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), takeover));
+        place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop").must();
+    }
+
+    private String manager() {
+        return ThreeManagers.MACHINES.stream().filter(place::isRunning).findFirst().orElseThrow();
+    }
+
+    private String node(String field) {
+        return Eventually.holds(
+                field,
+                () -> place.panal(manager(), "volume", "inspect", "-f", "{{." + field + "}}", VOLUME).out().strip(),
+                ThreeManagers.MACHINES::contains);
+    }
+
+    private String container() {
+        String owner = node("Hostname");
+        return Eventually.holds("the container", () -> place.panal(owner, "ps", "-q", "-f", "name=shop_db").out().strip(), id -> !id.isEmpty());
+    }
+
+    private String inDatabase(String script) {
+        return place.docker(node("Hostname"), "exec", container(), "sh", "-ec", script).must();
+    }
+
+    private List<String> query(String sql) {
+        List<String> rows = new ArrayList<>();
+        Eventually.asserted(() -> {
+            try (var database = new Postgres(place.address(manager()), 5432)) {
+                rows.addAll(database.query(sql));
+            } catch (IOException notYet) {
+                throw new AssertionError(place.panal(manager(), "service", "why", "shop_db").said(), notYet);
+            }
+        });
+        return rows;
+    }
+
+    private void startPgbench() {
+        place.docker(node("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600").must();
+        List<String> before = query("select count(*) from pgbench_history");
+        Eventually.holds("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
+    }
+
+    /// Writes to both volumes, and waits until the standby has that.
+    private void mark(String name) {
+        query("insert into marks values ('%s')".formatted(name));
+        inDatabase("echo %s > /notes/mark".formatted(name));
+        place.awaitStandby(manager(), VOLUME);
+    }
+
+    /// Signals a machine's daemon when a round has made this file.
+    private void signalAt(String machine, String file, String signal) {
+        String script = """
+                daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)
+                exists() { [ -e "$1" ]; }
+                until exists /var/lib/panal/volumes/%s; do sleep 0.01; done
+                kill -%s $daemon
+                """;
+        place.inside(machine, script.formatted(file, signal)).must();
+    }
+
+    private void assertWhole(String mark) {
+        assertThat(query("select name from marks")).contains(mark);
+        assertThat(query(SUMS)).as("pgbench's different sums").hasSize(1);
+        assertThat(inDatabase("pg_amcheck --install-missing --heapallindexed postgres; ls -A /notes; cat /notes/mark")).isEqualTo("mark\n" + mark);
+    }
+
+    @Test
+    @Order(1)
+    void roundsGoOnAfterDaemonsAreKilledInThem() {
+        startPgbench();
+        mark("first");
+        String task = container();
+
+        signalAt(node("Standby.Hostname"), ".incoming/*/journal", "KILL");
+        place.awaitStandby(manager(), VOLUME);
+        signalAt(node("Hostname"), ".backups/paused", "KILL");
+        place.awaitStandby(manager(), VOLUME);
+
+        mark("second");
+        assertThat(container()).isEqualTo(task);
+    }
+
+    @Test
+    @Order(2)
+    void aTakeOverByHandFindsAWholeCopyAndTheLastRowsCanBeRescued() {
+        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+        mark("by hand");
+        String lost = node("Hostname");
+        String standby = node("Standby.Hostname");
+        signalAt(standby, ".incoming/*/journal", "STOP");
+        place.machine("kill", standby).must();
+        query("insert into marks values ('last')");
+        place.machine("kill", lost).must();
+        place.machine("start", standby).must();
+        Eventually.holds("the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
+        Eventually.holds("the standby's node", () -> swarm.status(standby, standby), status -> status.startsWith("Ready"));
+
+        assertThat(place.panal(standby, "volume", "takeover", "--force", VOLUME).must()).contains("will be lost");
+
+        assertThat(node("Hostname")).isEqualTo(standby);
+        assertWhole("by hand");
+        place.awaitStandby(standby, VOLUME);
+        place.machine("start", lost).must();
+        String copy = Eventually.holds("the previous copy", () -> place.panal(standby, "volume", "copies", VOLUME).out(), list -> list.contains(".replaced-"))
+                .replaceFirst("(?s).*?(shop_db\\.replaced-[-\\d]+).*", "$1");
+        place.docker(lost, "run", "-d", "--name", "rescue", "-v", copy + ":/var/lib/postgresql/data", swarm.image()).must();
+        Eventually.asserted(() -> assertThat(place.docker(lost, "exec", "rescue", "psql", "-U", "postgres", "-c", "table marks").out()).contains("last"));
+        place.docker(lost, "rm", "-f", "rescue").must();
+        assertThat(query("select name from marks")).doesNotContain("last");
+    }
+
+    @Test
+    @Order(3)
+    void theStandbyTakesOverByItselfFromANodeThatDiesInAPause() throws IOException {
+        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+        deploy("auto");
+        startPgbench();
+        mark("by itself");
+        String lost = node("Hostname");
+        String standby = node("Standby.Hostname");
+
+        signalAt(lost, ".backups/paused", "STOP");
+        place.machine("kill", lost).must();
+
+        Eventually.is("the owner", standby, () -> node("Hostname"));
+        assertWhole("by itself");
+        place.awaitStandby(standby, VOLUME);
+        assertThat(node("Standby.Hostname")).isNotIn(lost, standby);
+    }
+
+    @Test
+    @Order(4)
+    void theStandbyFollowsAMoveAndEndsWithItsLabel() throws IOException {
+        String source = node("Hostname");
+        place.panal(source, "volume", "move", VOLUME, node("Standby.Hostname")).must();
+        mark("moved");
+        assertThat(node("Standby.Hostname")).isEqualTo(source);
+
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), "").replaceFirst("labels: .*", "labels: {}"));
+        place.panal(source, "stack", "deploy", "--detach", "-c", file.toString(), "shop").must();
+
+        for (String machine : List.of(source, node("Hostname"))) {
+            Eventually.is("what is left", "", () -> place.inside(machine, "cd /var/lib/panal/volumes; ls -d .incoming/* .outgoing/*").out().strip());
+        }
+    }
+}
