@@ -97,7 +97,7 @@ final class StandbyProblems {
 
     private List<Problem> all(Problem.Subject object) {
         Optional<Node> missed = group.standby().map(Standby::node).flatMap(seen.view().nodes()::find).filter(NodeProblems::isMissed);
-        Optional<Condition> readiness = group.standby().isEmpty() ? missing() : unfit().or(this::late);
+        Optional<Condition> readiness = group.standby().isEmpty() ? missing() : unfit().or(this::late).or(this::withoutImage);
         return Stream.concat(
                         readiness.map(what -> Problem.of(object, what).following(missed)).stream(),
                         Stream.of(group.copy().flatMap(this::cost), unfenced())
@@ -129,6 +129,11 @@ final class StandbyProblems {
                         standby.unfitSince().orElse(standby.round().startedAt()),
                         "could not take over: " + reason,
                         "remove that cause; if another node suits, it gets the standby after two minutes"));
+    }
+
+    private Optional<Condition> withoutImage() {
+        return group.copy().filter(copy -> !copy.notice().isEmpty()).map(copy -> warning(
+                "standby", copy.at(), "could not take over: " + copy.notice().replace("`", ""), "push the image to a registry that its node reaches"));
     }
 
     /// A copy is late when a whole round is missing.

@@ -32,7 +32,8 @@ public record Standby(
     /// @param at it has all that was written until then
     /// @param took the length of its round; zero for the first, which copies everything
     /// @param pause how long that round has paused the tasks
-    public record Copy(long round, Instant at, Duration took, Duration pause) {}
+    /// @param notice why its node lacks an image; empty if it does not
+    public record Copy(long round, Instant at, Duration took, Duration pause, String notice) {}
 
     /// @param since the start of the first round that has failed after a good one
     /// @param isFull whether the node lacks room
@@ -63,13 +64,13 @@ public record Standby(
     }
 
     /// The running round has succeeded. The node's times count only as far as they fit into the round.
-    public Standby renewed(Duration capturedAfter, Duration pause, Instant now) {
+    public Standby renewed(Duration capturedAfter, Duration pause, String notice, Instant now) {
         Duration took = Duration.between(round.startedAt(), now);
         var next = new Copy(
                 round.number(),
                 round.startedAt().plus(within(capturedAfter, took)),
                 copy.isEmpty() ? Duration.ZERO : took,
-                within(pause, took));
+                within(pause, took), notice);
         return ended(Optional.of(next), Optional.empty());
     }
 

@@ -179,10 +179,10 @@ final class StandbyJobs {
                         case VolumeReports.Failed(String id, String reason) -> new VolumeReports.RoundFailed(id, keep.round(), reason, false);
                         case VolumeReports.RoundDone done when !isWhole ->
                             new VolumeReports.RoundFailed(done.standby(), done.round(), "the round's copy of the volume is missing", false);
+                        case VolumeReports.RoundDone done -> done.withNotice(pull.map(VolumeReports.Failed::why).orElse(""));
                         default -> latest;
                     })
                     .ifPresent(news::add);
-            pull.ifPresent(news::add);
             if (!isWhole) {
                 news.add(new VolumeReports.NoStandby(keep.standby()));
             }
@@ -227,20 +227,21 @@ final class StandbyJobs {
 
     private VolumeReports.News renew(String id, Renew goal) throws IOException, InterruptedException {
         StandbyCopy standby = copies.standby(id);
+        List<String> volumes = goal.volumes().stream().map(Id::value).toList();
         boolean hasRound = goal.volumes().stream().anyMatch(volume -> isWhole(id, volume));
         if (!hasRound || standby.lastRound().number() < goal.round()) {
             for (Id<Volume> volume : goal.volumes()) {
                 copies.unmarkWhole(copies.incoming(volume, id));
             }
             try (Socket socket = receptions.connect(goal.source(), new StandbySources.Request(id, goal.round()).text())) {
-                standby.receive(goal.round(), goal.volumes().stream().map(Id::value).toList(), socket);
+                standby.receive(goal.round(), volumes, socket);
             } catch (CopyRefusedException refused) {
                 return new VolumeReports.RoundFailed(id, goal.round(), String.valueOf(refused.getMessage()), refused.isFull());
             }
         }
         StandbyCopy.Round last = standby.lastRound();
-        if (last.number() != goal.round()) {
-            throw new IOException("the standby has the later round %d already".formatted(last.number()));
+        if (last.number() != goal.round() || !last.volumes().containsAll(volumes)) {
+            throw new IOException("the standby has made round %d already, for another order".formatted(last.number()));
         }
         return new VolumeReports.RoundDone(id, last.number(), last.capturedAfter(), last.pause());
     }
@@ -252,7 +253,7 @@ final class StandbyJobs {
                 host.pull(image);
             } catch (IOException failed) {
                 news = new VolumeReports.Failed(
-                        id, "the standby's node cannot get image %s (%s): push it to a registry".formatted(image.reference(), failed.getMessage()));
+                        id, "its node cannot get image %s (%s)".formatted(image.reference(), failed.getMessage()));
             }
         }
         return news;

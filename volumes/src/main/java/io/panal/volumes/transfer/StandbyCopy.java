@@ -40,13 +40,15 @@ public final class StandbyCopy {
     ///
     /// @param number 0 if there is none
     /// @param capturedAfter the time from its start to the moment that it shows, at most
-    public record Round(long number, Duration capturedAfter, Duration pause) {}
+    public record Round(long number, List<String> volumes, Duration capturedAfter, Duration pause) {}
 
     /// The directory of a volume.
     record Top(long modifiedNanos, boolean isFilled) {}
 
+    /// @param volumes also those that have left the group, whose copies stay as they are
+    /// @param isApplied false while the journals of the round's volumes count
     record State(Round round, Map<String, Top> volumes, boolean isApplied) {
-        State only(Collection<String> whole) {
+        State applied(Collection<String> whole) {
             Map<String, Top> kept = new TreeMap<>(volumes);
             kept.keySet().retainAll(whole);
             return new State(round, kept, true);
@@ -78,7 +80,7 @@ public final class StandbyCopy {
     private State state() throws IOException {
         return file.load()
                 .map(bytes -> Codec.JSON.read(bytes, State.class))
-                .orElseGet(() -> new State(new Round(0, Duration.ZERO, Duration.ZERO), Map.of(), true));
+                .orElseGet(() -> new State(new Round(0, List.of(), Duration.ZERO, Duration.ZERO), Map.of(), true));
     }
 
     private void save(State state) throws IOException {
@@ -90,7 +92,7 @@ public final class StandbyCopy {
         return state().round();
     }
 
-    /// The volumes of the last round that nobody has deleted or emptied.
+    /// The volumes that have had a round, and whose copies nobody has deleted or emptied.
     public Set<String> whole() throws IOException {
         State state = state();
         Set<String> whole = new TreeSet<>();
@@ -137,7 +139,7 @@ public final class StandbyCopy {
         recoverOrGiveUp();
         Set<String> whole = whole();
         if (!whole.containsAll(volumes)) {
-            save(state().only(whole));
+            save(state().applied(whole));
         }
         wire.out.writeInt(RoundSender.VERSION);
         wire.out.writeInt(volumes.size());
@@ -164,7 +166,7 @@ public final class StandbyCopy {
                 journal.receive(wire, stepped);
             }
         }
-        Map<String, Top> tops = new TreeMap<>();
+        Map<String, Top> tops = new TreeMap<>(state().volumes());
         long growthBytes = 0;
         for (var journal : journals.entrySet()) {
             journal.getValue().receive(wire, stepped);
@@ -172,7 +174,7 @@ public final class StandbyCopy {
             growthBytes += journal.getValue().seal();
         }
         Space.OF_STANDBY.require(file.path(), growthBytes);
-        var made = new Round(round, within(wire.in.readLong(), age), within(wire.in.readLong(), age));
+        var made = new Round(round, List.copyOf(journals.keySet()), within(wire.in.readLong(), age), within(wire.in.readLong(), age));
         wire.out.writeBoolean(true);
         return new State(made, tops, false);
     }
@@ -187,16 +189,16 @@ public final class StandbyCopy {
             return;
         }
         State state = state();
-        for (Journal journal : journals.values()) {
-            if (state.isApplied()) {
-                journal.abandon();
+        for (var journal : journals.entrySet()) {
+            if (!state.isApplied() && state.round().volumes().contains(journal.getKey())) {
+                journal.getValue().replay(stepped);
             } else {
-                journal.replay(stepped);
+                journal.getValue().abandon();
             }
         }
         sync();
         if (!state.isApplied()) {
-            save(state.only(journals.keySet()));
+            save(state.applied(whole()));
         }
         for (var journal : journals.entrySet()) {
             clear(journal.getKey(), journal.getValue());

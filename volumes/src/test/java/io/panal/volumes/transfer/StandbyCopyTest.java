@@ -158,6 +158,13 @@ class StandbyCopyTest {
         assertThat(roundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
         assertEqual();
         assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)")).contains("True");
+        volumes = List.of("b");
+        python(data("b"), Copies.CHANGES);
+        round();
+        standby("to", afterStep).complete();
+        volumes = List.copyOf(standby("to", afterStep).whole());
+        assertThat(volumes).as("with the one that has left").containsExactly("a", "b");
+        assertEqual();
     }
 
     @Test

@@ -80,7 +80,7 @@ public final class VolumeNews {
             case VolumeReports.RoundDone done ->
                 standbyOn(node, done.standby(), volume)
                         .filter(standby -> standby.isIn(done.round()))
-                        .map(standby -> volume.withStandby(standby.renewed(done.capturedAfter(), done.pause(), now)))
+                        .map(standby -> volume.withStandby(standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)))
                         .orElse(volume);
             case VolumeReports.RoundFailed failed ->
                 standbyOn(node, failed.standby(), volume)
