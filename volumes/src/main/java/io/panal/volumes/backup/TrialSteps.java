@@ -67,7 +67,7 @@ record TrialSteps(
     }
 
     /// A database may listen before it is ready.
-    private void repeat(VolumeUsers.Work work) throws IOException, InterruptedException {
+    private void repeat(Step work) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
         Deadline healthy = Deadline.after(HEALTHY_TIMEOUT);
         while (true) {
@@ -132,5 +132,9 @@ record TrialSteps(
             }
         }
         return said.isEmpty() ? "" : ": " + Printable.line(said.toString(), 500).strip();
+    }
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
     }
 }
