@@ -393,7 +393,14 @@ class VolumeBackupsTest extends OnOneEngine {
         host.docker.run("run -d --name sick -v often:/v --health-cmd false --health-interval 3s --health-retries 1 busybox sleep 1000".split(" "));
         var commands = new FutureTask<>(() -> {
             host.await("(unhealthy)", "ps", "--filter", "name=sick");
-            return Stream.of("a", "b", "c").map(word -> host.docker.run("exec", "sick", "echo", word).out().strip()).toList();
+            var said = new StringBuilder();
+            for (String word : List.of("a", "b", "c")) {
+                while (!isPaused("sick")) {
+                    LockSupport.parkNanos(10_000_000);
+                }
+                said.append(host.docker.run("exec", "sick", "echo", word).out().strip());
+            }
+            return said.toString();
         });
         Thread.ofVirtual().start(commands);
 
@@ -402,7 +409,7 @@ class VolumeBackupsTest extends OnOneEngine {
             LockSupport.parkNanos(700_000_000);
         }
 
-        assertThat(commands.get()).containsExactly("a", "b", "c");
+        assertThat(commands.get()).isEqualTo("abc");
         host.docker.run("rm", "-f", "often", "sick");
     }
 
