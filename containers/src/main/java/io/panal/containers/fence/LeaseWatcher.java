@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 
 /// A shell that outlives the daemon, and kills the control groups of each task whose lease has ended.
 ///
-/// `TASK.lease` has the end in hundredths of a second of `/proc/uptime` with the fence's number, and then a group in
-/// each line. The watcher leaves `TASK.lapsed` when it kills.
+/// `TASK.lease` has the end in hundredths of a second of `/proc/uptime` with the fence's number, and then a
+/// group in each line. The watcher leaves `TASK.lapsed` when it kills.
 final class LeaseWatcher {
     private static final String LEASE = ".lease";
     private static final String LAPSED = ".lapsed";

@@ -49,7 +49,8 @@ public record KnownMounts(Volumes volumes) {
         return hasLocalData;
     }
 
-    /// Warns of a service's binds that are shares on this host, and so probably on the others. It asks no file system.
+    /// Warns of a service's binds that are shares on this host, and so probably on the others. It asks no file
+    /// system.
     public static List<String> warnings(Optional<ServiceSpec> spec) throws IOException {
         if (spec.isEmpty() || spec.get().mounts().isEmpty()) {
             return List.of();

@@ -56,7 +56,8 @@ public final class FenceWarnings {
         return "%s. Give the service the label %s=true, or false if two writers do no harm".formatted(danger, Label.FENCE.key());
     }
 
-    /// The danger, if the only task of a service without the label writes to shared storage, and can change its node.
+    /// The danger, if the only task of a service without the label writes to shared storage, and can change its
+    /// node.
     public static Optional<String> unfenced(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
         if (spec.replicas() != 1
                 || spec.mounts().isEmpty()

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /// The durations of a fence, and what the state says about fenced tasks.
 public final class Fences {
-    /// How long a task may act after its node has sent a request that the leader grants. A restart of the daemon and
-    /// an election must fit into it.
+    /// How long a task may act after its node has sent a request that the leader grants. A restart of the
+    /// daemon and an election must fit into it.
     public static final Duration LEASE = Duration.ofSeconds(28);
 
     /// The leader waits so much longer: for clocks that each drift by 5%, and for the kill.

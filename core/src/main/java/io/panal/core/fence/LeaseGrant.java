@@ -5,7 +5,8 @@ import io.panal.core.model.Task;
 import java.time.Duration;
 import java.util.List;
 
-/// The response to a [LeaseRequest], after a quorum has confirmed the leader. Tasks that have ended are in no list.
+/// The response to a [LeaseRequest], after a quorum has confirmed the leader. Tasks that have ended are in no
+/// list.
 ///
 /// @param sentAt the time of the request, from which the leases count
 /// @param released the tasks that are no longer fenced

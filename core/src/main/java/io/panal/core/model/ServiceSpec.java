@@ -55,7 +55,8 @@ public record ServiceSpec(
         return mode instanceof Mode.Replicated replicated ? replicated.count() : 0;
     }
 
-    /// Whether a slot never has two tasks that act: by its label, or because a volume's standby takes over by itself.
+    /// Whether a slot never has two tasks that act: by its label, or because a volume's standby takes over by
+    /// itself.
     public boolean isFenced() {
         return settings().value(Label.FENCE)
                 || mounts().stream()

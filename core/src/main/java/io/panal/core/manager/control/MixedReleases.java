@@ -40,7 +40,8 @@ public final class MixedReleases {
         return command;
     }
 
-    /// The spec that a command stores. Its labels must be read, because [Release#neededBy] does not look into them.
+    /// The spec that a command stores. Its labels must be read, because [Release#neededBy] does not look into
+    /// them.
     public static Optional<ServiceSpec> spec(Object command) {
         return switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());

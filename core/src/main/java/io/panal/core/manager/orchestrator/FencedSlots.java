@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Gives the tasks of fenced services their fences, and a slot's next task no node before the previous one has ended.
+/// Gives the tasks of fenced services their fences, and a slot's next task no node before the previous one has
+/// ended.
 public final class FencedSlots {
     private FencedSlots() {}
 
@@ -33,8 +34,8 @@ public final class FencedSlots {
             if (task.isEnded() || !task.isAssigned() || task.fence().isPresent() == isFenced) {
                 continue;
             }
-            // A task that was lost before the label came would hold its slot for a day, and one that is lost with a
-            // lease ends soon.
+            // A task that was lost before the label came would hold its slot for a day, and one that is lost
+            // with a lease ends soon.
             boolean follows = isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
             if (follows && plan.hasRoom()) {
                 plan.put(task.withFence(isFenced ? Optional.of(fence(service, false, turn)) : Optional.empty()));

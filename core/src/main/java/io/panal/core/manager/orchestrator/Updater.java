@@ -198,8 +198,8 @@ final class Updater {
                 && progress.slot().desired().stream().noneMatch(budget::protects);
     }
 
-    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first, like a
-    /// fenced one.
+    /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first,
+    /// like a fenced one.
     private boolean mustBeAlone(Task task) {
         return service.spec().isFenced() || VolumeClaims.desired(task, view).stream()
                 .anyMatch(
