@@ -149,7 +149,7 @@ class FenceIT {
         String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
         assertThat(on(home, tables)).contains("panal_fence");
         String container = on(home, "docker ps -q");
-        place.docker("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db").must();
+        place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db").must();
         Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
         assertThat(on(home, tables)).doesNotContain("panal_fence");
         assertThat(on(home, "docker ps -q")).isEqualTo(container);
