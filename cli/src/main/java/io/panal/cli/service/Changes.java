@@ -152,10 +152,13 @@ final class Changes {
     }
 
     private void names() throws CommandFailure {
-        JsonObject names = spec.container().make("DNSConfig");
-        strings("dns", names, "Nameservers");
-        strings("dns-search", names, "Search");
-        strings("dns-option", names, "Options");
+        // A stack's service has no such object, and an empty one would replace its tasks.
+        if (touches("dns") || touches("dns-search") || touches("dns-option")) {
+            JsonObject names = spec.container().make("DNSConfig");
+            strings("dns", names, "Nameservers");
+            strings("dns-search", names, "Search");
+            strings("dns-option", names, "Options");
+        }
         strings("group", spec.container(), "Groups");
         if (touches("host")) {
             Set<String> hosts = new TreeSet<>(spec.container().texts("Hosts"));
