@@ -30,7 +30,8 @@ final class FenceInvariant {
         if (order.fence() == 0 || relabelled.contains(order.service().name())) {
             return;
         }
-        String slot = order.service().name() + "." + (order.slot() == Task.Origin.GLOBAL ? machine.name() : order.slot());
+        String slot =
+                order.service().name() + "." + (order.slot() == Task.Origin.GLOBAL ? machine.name() : order.slot());
         Id<Task> other = acting.put(slot, order.task());
         if (other != null) {
             throw new InvariantViolation("a fenced slot never has two tasks that act: %s has %s, and %s starts on %s"

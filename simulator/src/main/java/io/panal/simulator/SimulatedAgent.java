@@ -49,7 +49,8 @@ final class SimulatedAgent {
             SimulatedNetwork network,
             SimulatedMachine machine,
             ImageBehaviour images,
-            VolumeInvariants invariants, FenceInvariant fenced,
+            VolumeInvariants invariants,
+            FenceInvariant fenced,
             Supplier<List<SimulatedManagerRole>> managers) {
         this.world = world;
         this.network = network;
@@ -61,7 +62,8 @@ final class SimulatedAgent {
                 machine,
                 invariants,
                 reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
-        this.containers = new SimulatedContainers(world, machine, images, volumes, fenced, event -> unlessHung(() -> hear(event)));
+        this.containers = new SimulatedContainers(
+                world, machine, images, volumes, fenced, event -> unlessHung(() -> hear(event)));
     }
 
     SimulatedMachine machine() {
@@ -243,10 +245,11 @@ final class SimulatedAgent {
 
     void ended(Link which) {
         unlessHung(() -> {
-        if (link.filter(which::equals).isPresent()) {
-            link = Optional.empty();
-            look();
-        }});
+            if (link.filter(which::equals).isPresent()) {
+                link = Optional.empty();
+                look();
+            }
+        });
     }
 
     private void hear(AgentEvent event) {

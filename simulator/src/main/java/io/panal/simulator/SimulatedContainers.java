@@ -164,7 +164,7 @@ final class SimulatedContainers {
             case AgentEffect.Remove(Id<Task> task, String _) ->
                 work(world.between(5, 50), () -> {
                     containers.remove(task);
-fence.leases().removed(task);
+                    fence.leases().removed(task);
                     tell(new AgentEvent.Removed(task));
                 });
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->

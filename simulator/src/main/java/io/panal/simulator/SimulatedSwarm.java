@@ -39,7 +39,7 @@ public final class SimulatedSwarm {
 
     private final Acknowledged acknowledged = new Acknowledged();
     private final VolumeInvariants volumeInvariants = new VolumeInvariants();
-private final FenceInvariant fenceInvariant = new FenceInvariant(this::view);
+    private final FenceInvariant fenceInvariant = new FenceInvariant(this::view);
 
     private SimulatedSwarm(World world, SimulatedNetwork network, Log log) {
         this.world = world;
@@ -85,7 +85,8 @@ private final FenceInvariant fenceInvariant = new FenceInvariant(this::view);
                             isManager ? Node.Role.MANAGER : Node.Role.WORKER,
                             machine.address(),
                             Optional.empty());
-            agents.add(new SimulatedAgent(world, network, machine, images, volumeInvariants, fenceInvariant, this::managers));
+            agents.add(new SimulatedAgent(
+                    world, network, machine, images, volumeInvariants, fenceInvariant, this::managers));
             if (i == 0) {
                 enter(agents.getLast(), true);
                 log.start();

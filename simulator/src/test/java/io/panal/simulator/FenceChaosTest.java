@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
@@ -67,7 +66,8 @@ class FenceChaosTest {
             }
             assertThat(host(swarm)).isEqualTo(leader);
             swarm.crash(host(swarm));
-            assertThat(swarm.world().until(() -> !swarm.running().isEmpty(), Duration.ofSeconds(45))).isTrue();
+            assertThat(swarm.world().until(() -> !swarm.running().isEmpty(), Duration.ofSeconds(45)))
+                    .isTrue();
         }
     }
 
@@ -97,7 +97,9 @@ class FenceChaosTest {
             swarm.world().advance(Duration.ofSeconds(25));
             assertThat(swarm.running()).hasSize(1);
         }
-        assertThat(swarm.view().tasks().all()).filteredOn(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)).hasSize(3);
+        assertThat(swarm.view().tasks().all())
+                .filteredOn(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED))
+                .hasSize(3);
     }
 
     private static SimulatedSwarm withDatabase(long seed, int managers) {
@@ -109,7 +111,8 @@ class FenceChaosTest {
 
     private static SimulatedMachine host(SimulatedSwarm swarm) {
         return swarm.machines().stream()
-                .filter(machine -> !swarm.agentOn(machine).containers().running().isEmpty())
+                .filter(machine ->
+                        !swarm.agentOn(machine).containers().running().isEmpty())
                 .findFirst()
                 .orElseThrow();
     }
@@ -159,8 +162,10 @@ class FenceChaosTest {
     }
 
     private static void befall(SimulatedSwarm swarm, SplittableRandom chance) {
-        SimulatedMachine any = swarm.machines().get(chance.nextInt(swarm.machines().size()));
-        SimulatedMachine machine = chance.nextInt(4) == 0 ? swarm.machine("leader").orElse(any) : any;
+        SimulatedMachine any =
+                swarm.machines().get(chance.nextInt(swarm.machines().size()));
+        SimulatedMachine machine =
+                chance.nextInt(4) == 0 ? swarm.machine("leader").orElse(any) : any;
         switch (chance.nextInt(10)) {
             case 0, 1 -> HostFault.values()[chance.nextInt(HostFault.values().length)].apply(swarm, machine);
             case 2 -> swarm.partition(List.of(List.of(machine, swarm.machines().getLast())));
@@ -182,24 +187,34 @@ class FenceChaosTest {
         List<Node> nodes = List.copyOf(swarm.view().nodes().all());
         switch (chance.nextInt(10)) {
             case 0 -> database.ifPresent(service -> ask(swarm, new Command.RemoveService(service.id())));
-            case 1 -> database.ifPresent(service -> ask(swarm, new Command.UpdateService(service.id(), service.meta().version().index(), service.spec(), true, "")));
+            case 1 ->
+                database.ifPresent(service -> ask(
+                        swarm,
+                        new Command.UpdateService(
+                                service.id(), service.meta().version().index(), service.spec(), true, "")));
             case 2 -> ask(swarm, availability(nodes.get(chance.nextInt(nodes.size())), Node.Availability.DRAIN));
             case 3 -> ask(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", image, 0)));
             case 4 -> ask(swarm, deployment(swarm, spec("job", true, "{\"ReplicatedJob\": {}}", image, 0)));
-            case 5, 6, 7 -> ask(swarm, deployment(swarm, spec("relabelled", chance.nextBoolean(), replicas(2), image, 0)));
+            case 5, 6, 7 ->
+                ask(swarm, deployment(swarm, spec("relabelled", chance.nextBoolean(), replicas(2), image, 0)));
             default -> ask(swarm, deployment(swarm, spec("db", true, replicas(chance.nextInt(4)), image, 0)));
         }
     }
 
     private static Command availability(Node node, Node.Availability next) {
-        return new Command.UpdateNode(node.id(), node.meta().version().index(), new Node.NodeSpec("", Map.of(), node.spec().role(), next));
+        return new Command.UpdateNode(
+                node.id(),
+                node.meta().version().index(),
+                new Node.NodeSpec("", Map.of(), node.spec().role(), next));
     }
 
     private static Command deployment(SimulatedSwarm swarm, ServiceSpec spec) {
         return swarm.view()
                 .serviceNamed(spec.name())
-                .<Command>map(known -> new Command.UpdateService(known.id(), known.meta().version().index(), spec, false, ""))
-                .orElseGet(() -> new Command.CreateService(new Id<>(swarm.world().freshName()), spec, ""));
+                .<Command>map(known -> new Command.UpdateService(
+                        known.id(), known.meta().version().index(), spec, false, ""))
+                .orElseGet(
+                        () -> new Command.CreateService(new Id<>(swarm.world().freshName()), spec, ""));
     }
 
     private static void ask(SimulatedSwarm swarm, Command command) {

@@ -70,7 +70,8 @@ final class LeaseWatcher {
         uptimeAtStart = uptime();
         String pid = Files.exists(pidFile) ? Files.readString(pidFile).strip() : "";
         if (pid.matches("[0-9]{1,9}")) {
-            process = ProcessHandle.of(Long.parseLong(pid)).filter(found -> CommandLines.of(found).contains(script.toString()));
+            process = ProcessHandle.of(Long.parseLong(pid))
+                    .filter(found -> CommandLines.of(found).contains(script.toString()));
         }
     }
 
@@ -117,7 +118,9 @@ final class LeaseWatcher {
 
     void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> groups) throws IOException {
         String lines = groups.stream().map(group -> group + "\n").collect(Collectors.joining());
-        replace(directory.resolve(task + LEASE), lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines);
+        replace(
+                directory.resolve(task + LEASE),
+                lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines);
     }
 
     private void replace(Path file, String text) throws IOException {
@@ -149,7 +152,8 @@ final class LeaseWatcher {
                 .isPresent();
         if (!isWell) {
             replace(script, WATCH);
-            ProcessHandle next = launch("setsid", "sh", script.toString(), directory.toString()).toHandle();
+            ProcessHandle next = launch("setsid", "sh", script.toString(), directory.toString())
+                    .toHandle();
             stop();
             process = Optional.of(next);
             replace(pidFile, next.pid() + "\n");

@@ -40,7 +40,11 @@ final class NetworkLease implements Closeable {
     private static void guard(Nftables table, Nftables.Hook hook, Expression[] isLocal) {
         String chain = "at_" + hook.name().toLowerCase(Locale.ROOT);
         table.chain(chain, "filter", hook, 0)
-                .rule(chain, Expression.load(Expression.Meta.FAMILY, Expression.FIRST), Expression.contained(SET, Expression.FIRST), Expression.accept())
+                .rule(
+                        chain,
+                        Expression.load(Expression.Meta.FAMILY, Expression.FIRST),
+                        Expression.contained(SET, Expression.FIRST),
+                        Expression.accept())
                 .rule(chain, Expression.all(isLocal, Expression.one(Expression.accept())))
                 .rule(chain, Expression.drop());
     }

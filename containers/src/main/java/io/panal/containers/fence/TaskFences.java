@@ -159,7 +159,8 @@ public final class TaskFences implements AutoCloseable {
         return guards.computeIfAbsent(task, _ -> {
             var guard = new Guard();
             for (Container container : containers.get()) {
-                if (!(container.state() instanceof ContainerState.Exited) && taskOf(container.plan()).equals(Optional.of(task))) {
+                if (!(container.state() instanceof ContainerState.Exited)
+                        && taskOf(container.plan()).equals(Optional.of(task))) {
                     include(container.plan(), guard);
                 }
             }
@@ -230,7 +231,8 @@ public final class TaskFences implements AutoCloseable {
         NodeLeases.Lease lease = leases.all().get(task.get());
         if (lease != null) {
             if (!Files.isDirectory(LeaseWatcher.directoryOf(settings.cgroup(plan)))) {
-                throw ContainersException.failed("a fence needs control groups of version 2, or the freezer of version 1");
+                throw ContainersException.failed(
+                        "a fence needs control groups of version 2, or the freezer of version 1");
             }
             include(plan, guardOf(task.get()));
             apply(task.get(), lease);
@@ -289,9 +291,11 @@ public final class TaskFences implements AutoCloseable {
 
     /// Says why tasks have ended, for as long as no leader can.
     public List<Condition> conditions() {
-        String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s".formatted(Fences.LEASE.toSeconds());
+        String cause = "its fenced tasks are stopped, because it has had no leader with a quorum for %d s"
+                .formatted(Fences.LEASE.toSeconds());
         return hasUntoldLapse
-                ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, "a leader with a quorum starts them again").withSubject("fence"))
+                ? List.of(Condition.note(Condition.Kind.RUNTIME, cause, "a leader with a quorum starts them again")
+                        .withSubject("fence"))
                 : List.of();
     }
 

@@ -15,8 +15,8 @@ import io.panal.containerd.tasks.StartRequest;
 import io.panal.containerd.types.Mount;
 import io.panal.containers.fence.TaskFences;
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.Crun;
 import io.panal.containers.plan.Runtimes;
@@ -45,10 +45,15 @@ final class ContainerTasks {
     private final ContainersSettings settings;
     private final ContainerRecords records;
     private final StreamPump pump;
-private final TaskFences fences;
+    private final TaskFences fences;
 
-    ContainerTasks(Containerd containerd, ContainersSettings settings, ContainerRecords records, StreamPump pump, TaskFences fences) {
-this.fences = fences;
+    ContainerTasks(
+            Containerd containerd,
+            ContainersSettings settings,
+            ContainerRecords records,
+            StreamPump pump,
+            TaskFences fences) {
+        this.fences = fences;
         this.containerd = containerd;
         this.settings = settings;
         this.records = records;

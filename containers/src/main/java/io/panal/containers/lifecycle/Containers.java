@@ -69,7 +69,7 @@ public final class Containers implements AutoCloseable {
     private final HealthChecks health;
     private final HostFeatures host;
     private final VolumeMounts volumes;
-private final TaskFences fences;
+    private final TaskFences fences;
     private final ActionTimes times = new ActionTimes("changes", "commit", "create", "delete", "start");
     private final EventQueue teller = new EventQueue();
 
@@ -85,7 +85,7 @@ private final TaskFences fences;
         this.pump = new StreamPump();
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
         this.fences = new TaskFences(settings, this::list);
-var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
+        var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
         this.lifecycle = new Lifecycle(containerd, settings, records, tasks, volumes, tracked, this::tell);
         this.files = new RootFiles(containerd, settings);
         this.creation = new Creation(containerd, settings, host, records, lifecycle, pump, volumes);
@@ -96,7 +96,7 @@ var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
         agreement.recover(settings, records, creation, volumes);
         lifecycle.keptLogs.start();
         health.resume();
-fences.resume();
+        fences.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
         var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);
         Thread.ofVirtual().name("containers-rehearsal").start(rehearsal::run);
@@ -334,7 +334,9 @@ fences.resume();
     /// @return empty if the container is gone
     public Optional<Held> announceBriefPause(String id) throws InterruptedException {
         Optional<TrackedContainer> found = tracked.find(id);
-        return found.isEmpty() ? Optional.empty() : Optional.of(Held.lockInterruptibly(found.get().briefPause.writeLock()));
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Held.lockInterruptibly(found.get().briefPause.writeLock()));
     }
 
     /// A container as it is outside such a pause.
@@ -616,7 +618,7 @@ fences.resume();
         feed.close();
         tracked.all().forEach(container -> container.life.close());
         health.close();
-fences.close();
+        fences.close();
         pump.close();
         lifecycle.keptLogs.close();
         lifecycle.forwarders.close();

@@ -56,7 +56,13 @@ public record KnownMounts(Volumes volumes) {
             return List.of();
         }
         MountTable table = MountTable.read();
-        return FenceWarnings.ofBinds(spec.get(), path -> table.under(Path.of(path).normalize()).map(MountTable.Mount::type).orElse("")).stream().toList();
+        return FenceWarnings.ofBinds(
+                        spec.get(),
+                        path -> table.under(Path.of(path).normalize())
+                                .map(MountTable.Mount::type)
+                                .orElse(""))
+                .stream()
+                .toList();
     }
 
     /// A volume that exists keeps its own, whatever the mount says.

@@ -48,7 +48,7 @@ public record Assignment(
         String managerDigest,
         List<Claim> volumes,
         Optional<Pull> pull,
-@JsonInclude(JsonInclude.Include.NON_DEFAULT) long fence) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) long fence) {
 
     /// @param id differs for each update
     public record Pull(String id, List<TaskImage> images) {
@@ -91,7 +91,8 @@ public record Assignment(
                 registryAuth,
                 "",
                 List.of(),
-                Optional.empty(), 0);
+                Optional.empty(),
+                0);
     }
 
     /// The same task with these published ports of the node.
@@ -131,7 +132,8 @@ public record Assignment(
                 registryAuth,
                 managerDigest,
                 volumes,
-                pull, fence);
+                pull,
+                fence);
     }
 
     /// The task as its name and its placeholders see it.

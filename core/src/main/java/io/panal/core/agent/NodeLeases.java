@@ -63,7 +63,9 @@ public final class NodeLeases {
                 ordered.put(order.task(), order.desired());
                 Lease known = leases.getOrDefault(order.task(), new Lease(0, now.plus(Fences.LEASE), false));
                 isNews |= order.fence() > known.fence() || !known.isGranted();
-                leases.put(order.task(), new Lease(Math.max(order.fence(), known.fence()), known.end(), known.isGranted()));
+                leases.put(
+                        order.task(),
+                        new Lease(Math.max(order.fence(), known.fence()), known.end(), known.isGranted()));
             }
         }
         return isNews;
@@ -73,14 +75,16 @@ public final class NodeLeases {
     public Optional<LeaseRequest> request(Duration now, Predicate<Id<Task>> isGuarded) {
         List<LeaseRequest.Holder> holders = leases.entrySet().stream()
                 .filter(lease -> isGuarded.test(lease.getKey()))
-                .map(lease -> new LeaseRequest.Holder(lease.getKey(), lease.getValue().fence()))
+                .map(lease ->
+                        new LeaseRequest.Holder(lease.getKey(), lease.getValue().fence()))
                 .toList();
         return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders));
     }
 
     public void granted(LeaseGrant grant) {
         for (Id<Task> task : grant.renewed()) {
-            leases.computeIfPresent(task, (_, lease) -> new Lease(lease.fence(), grant.sentAt().plus(Fences.LEASE), true));
+            leases.computeIfPresent(
+                    task, (_, lease) -> new Lease(lease.fence(), grant.sentAt().plus(Fences.LEASE), true));
         }
         for (LeaseRequest.Holder holder : grant.released()) {
             Lease lease = leases.get(holder.task());

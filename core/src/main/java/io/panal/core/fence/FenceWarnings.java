@@ -26,8 +26,12 @@ public final class FenceWarnings {
         if (spec.isFenced()) {
             return Optional.of(price(spec, view));
         }
-        return unfenced(spec, mount -> hasSharedOptions(mount)
-                        || (mount.type().equals("volume") && VolumeUse.driverOptions(mount).isEmpty() && unclaimed.isShared(mount.source(), view)))
+        return unfenced(
+                        spec,
+                        mount -> hasSharedOptions(mount)
+                                || (mount.type().equals("volume")
+                                        && VolumeUse.driverOptions(mount).isEmpty()
+                                        && unclaimed.isShared(mount.source(), view)))
                 .map(FenceWarnings::withCure);
     }
 
@@ -35,25 +39,37 @@ public final class FenceWarnings {
     ///
     /// @param typeOf gives the type of the file system on which an absolute path lies
     public static Optional<String> ofBinds(ServiceSpec spec, UnaryOperator<String> typeOf) {
-        return unfenced(spec, mount -> (mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(VolumeUse.driverOptions(mount)))
-                        .filter(path -> path.matches("/[^\\x00]*") && SHARED_TYPE.matcher(typeOf.apply(path)).matches())
-                        .isPresent())
+        return unfenced(
+                        spec,
+                        mount -> (mount.type().equals("bind")
+                                        ? Optional.of(mount.source())
+                                        : VolumeUse.boundPath(VolumeUse.driverOptions(mount)))
+                                .filter(path -> path.matches("/[^\\x00]*")
+                                        && SHARED_TYPE
+                                                .matcher(typeOf.apply(path))
+                                                .matches())
+                                .isPresent())
                 .map(FenceWarnings::withCure);
     }
 
     private static String price(ServiceSpec spec, View view) {
-        boolean isStartFirst = spec.updateConfig().filter(update -> update.order() == ServiceSpec.Order.START_FIRST).isPresent();
+        boolean isStartFirst = spec.updateConfig()
+                .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
+                .isPresent();
         return "service %s is fenced (%s): without a quorum of managers, its tasks stop after %d s%s%s"
                 .formatted(
                         spec.name(),
-                        spec.settings().value(Label.FENCE) ? Label.FENCE.key() : "its volume's take-over implies " + Label.FENCE.key(),
+                        spec.settings().value(Label.FENCE)
+                                ? Label.FENCE.key()
+                                : "its volume's take-over implies " + Label.FENCE.key(),
                         Fences.LEASE.toSeconds(),
                         view.managers().size() < 3 ? ". This swarm loses its quorum with any manager: use three" : "",
                         isStartFirst ? ". It is updated stop-first, not start-first" : "");
     }
 
     private static String withCure(String danger) {
-        return "%s. Give the service the label %s=true, or false if two writers do no harm".formatted(danger, Label.FENCE.key());
+        return "%s. Give the service the label %s=true, or false if two writers do no harm"
+                .formatted(danger, Label.FENCE.key());
     }
 
     /// The danger, if the only task of a service without the label writes to shared storage, and can change its
@@ -64,21 +80,26 @@ public final class FenceWarnings {
                 || spec.isFenced()
                 || spec.labels().containsKey(Label.FENCE.key())
                 || spec.scalePolicy().filter(policy -> policy.max() > 1).isPresent()
-                || spec.taskTemplate().placement().stream().flatMap(placement -> placement.constraints().stream()).anyMatch(ONE_NODE.asMatchPredicate())) {
+                || spec.taskTemplate().placement().stream()
+                        .flatMap(placement -> placement.constraints().stream())
+                        .anyMatch(ONE_NODE.asMatchPredicate())) {
             return Optional.empty();
         }
         return spec.mounts().stream()
                 .filter(mount -> !mount.readOnly() && !VolumeUse.allowsWriters(mount.volumeLabels()))
-                .filter(mount -> !VolumeUse.driverOptions(mount).getOrDefault("o", "").matches("(.*,)?ro(,.*)?"))
+                .filter(mount ->
+                        !VolumeUse.driverOptions(mount).getOrDefault("o", "").matches("(.*,)?ro(,.*)?"))
                 .filter(isShared)
                 .findFirst()
-                .map(mount -> "service %s writes to %s, which may be shared storage: if its node is cut off, a second task starts while the first still writes"
-                        .formatted(spec.name(), mount.source().isEmpty() ? mount.target() : mount.source()));
+                .map(mount ->
+                        "service %s writes to %s, which may be shared storage: if its node is cut off, a second task starts while the first still writes"
+                                .formatted(spec.name(), mount.source().isEmpty() ? mount.target() : mount.source()));
     }
 
     /// Whether a volume's options mount a share or a device, which every node must then reach.
     public static boolean hasSharedOptions(ContainerSpec.Mount mount) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
-        return !UNSHARED_TYPES.contains(options.getOrDefault("type", "")) && VolumeUse.boundPath(options).isEmpty();
+        return !UNSHARED_TYPES.contains(options.getOrDefault("type", ""))
+                && VolumeUse.boundPath(options).isEmpty();
     }
 }

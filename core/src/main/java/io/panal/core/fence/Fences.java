@@ -11,7 +11,6 @@ import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 
 /// The durations of a fence, and what the state says about fenced tasks.
@@ -46,7 +45,8 @@ public final class Fences {
         return TaskStatus.of(now, TaskState.SHUTDOWN, "shutdown")
                 .because(
                         TaskStatus.Reason.LEASE_ENDED,
-                        "ended by its fence: its node had no leader with a quorum for %d s".formatted(LEASE.toSeconds()));
+                        "ended by its fence: its node had no leader with a quorum for %d s"
+                                .formatted(LEASE.toSeconds()));
     }
 
     /// Whether the node's release knows fences.
@@ -64,7 +64,8 @@ public final class Fences {
         }
         // The only task of a service may have had another slot before.
         String name = spec.get().name();
-        Collection<Task> others = spec.get().replicas() == 1 ? view.tasksFencedAs(name) : view.tasksFencedAs(name, waiting);
+        Collection<Task> others =
+                spec.get().replicas() == 1 ? view.tasksFencedAs(name) : view.tasksFencedAs(name, waiting);
         return others.stream()
                 .filter(other -> other.isLeased() || spec.get().isFenced())
                 .findFirst();

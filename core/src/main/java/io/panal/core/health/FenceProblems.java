@@ -2,8 +2,8 @@ package io.panal.core.health;
 
 import io.panal.core.fence.FenceWarnings;
 import io.panal.core.fence.Fences;
-import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -30,8 +30,11 @@ final class FenceProblems {
     static List<Problem> of(Observation seen) {
         List<Problem> found = new ArrayList<>();
         for (Service service : seen.view().services().all()) {
-            (service.spec().isFenced() ? unconfirmed(service, seen).or(() -> lapsed(service, seen)) : missing(service, seen))
-                    .ifPresent(condition -> found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
+            (service.spec().isFenced()
+                            ? unconfirmed(service, seen).or(() -> lapsed(service, seen))
+                            : missing(service, seen))
+                    .ifPresent(condition ->
+                            found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
         }
         return found;
     }
@@ -46,36 +49,49 @@ final class FenceProblems {
                                 Kind.SERVICES,
                                 danger,
                                 "run `docker service update --label-add %s=true %s`, or say false if two writers do no harm; change its stack's file too"
-                                        .formatted(Label.FENCE.key(), service.spec().name()))
+                                        .formatted(
+                                                Label.FENCE.key(),
+                                                service.spec().name()))
                         .withSince(seen.dated(service.meta().createdAt())));
     }
 
     private static Optional<Condition> unconfirmed(Service service, Observation seen) {
         View view = seen.view();
-        Optional<Task> task = Stream.concat(view.tasksFencedAs(service.spec().name()).stream(), view.tasksOf(service.id()).stream().filter(Task::isLive))
-                .filter(other -> other.isAssigned() && !other.isLeased() && seen.hasLasted(other.meta().updatedAt(), CONFIRMATION_GRACE))
+        Optional<Task> task = Stream.concat(
+                        view.tasksFencedAs(service.spec().name()).stream(),
+                        view.tasksOf(service.id()).stream().filter(Task::isLive))
+                .filter(other -> other.isAssigned()
+                        && !other.isLeased()
+                        && seen.hasLasted(other.meta().updatedAt(), CONFIRMATION_GRACE))
                 .findFirst();
         return task.flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
                 .map(node -> Condition.warning(
                                 Kind.SERVICES,
-                                "service %s: %s has not confirmed the fence of its task".formatted(service.spec().name(), node.hostname()),
+                                "service %s: %s has not confirmed the fence of its task"
+                                        .formatted(service.spec().name(), node.hostname()),
                                 node.isDown()
-                                        ? "start that node; or switch it off for certain, and run `docker node rm %s`".formatted(node.id())
-                                        : "upgrade that node and all managers to Panal %s; if they run it, read that node's log".formatted(Fences.RELEASE))
+                                        ? "start that node; or switch it off for certain, and run `docker node rm %s`"
+                                                .formatted(node.id())
+                                        : "upgrade that node and all managers to Panal %s; if they run it, read that node's log"
+                                                .formatted(Fences.RELEASE))
                         .withSince(seen.dated(task.orElseThrow().meta().updatedAt())));
     }
 
     private static Optional<Condition> lapsed(Service service, Observation seen) {
         return seen.view().tasksOf(service.id()).stream()
-                .filter(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED) && !seen.hasLasted(task.status().timestamp(), LAPSE_SHOWN))
+                .filter(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
+                        && !seen.hasLasted(task.status().timestamp(), LAPSE_SHOWN))
                 .max(Comparator.comparing(task -> task.status().timestamp()))
                 .map(task -> Condition.note(
                                 Kind.SERVICES,
                                 "service %s: its fence has ended a task, because %s had no leader with a quorum for %d s"
                                         .formatted(
                                                 service.spec().name(),
-                                                task.nodeId().flatMap(seen.view().nodes()::find).map(Node::hostname).orElse("its node"),
+                                                task.nodeId()
+                                                        .flatMap(seen.view().nodes()::find)
+                                                        .map(Node::hostname)
+                                                        .orElse("its node"),
                                                 Fences.LEASE.toSeconds()),
                                 "if that node was not lost, check its daemon, its network and the managers; this note goes after an hour")
                         .withSince(seen.dated(task.status().timestamp())));

@@ -5,9 +5,9 @@ import io.panal.core.fence.Fences;
 import io.panal.core.manager.orchestrator.Pulls;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -17,8 +17,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskStatus.Reason;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -378,7 +378,9 @@ final class ServiceProblems {
                         ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst()
-                .or(() -> status.is(Reason.SLOT_FENCED) ? Fences.predecessor(head, view).flatMap(this::nodeOf) : Optional.empty());
+                .or(() -> status.is(Reason.SLOT_FENCED)
+                        ? Fences.predecessor(head, view).flatMap(this::nodeOf)
+                        : Optional.empty());
         String before = slot.size() > 1 && slot.get(1).status().state() == TaskState.FAILED
                 ? "; the one before it failed: " + slot.get(1).status().err()
                 : "";

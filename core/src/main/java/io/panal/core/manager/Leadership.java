@@ -311,7 +311,11 @@ final class Leadership {
                     || postponed
                     || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || verdicts.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
-                    || dispatcher.leases().wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
+                    || dispatcher
+                            .leases()
+                            .wakeAt(view)
+                            .filter(at -> !at.isAfter(now))
+                            .isPresent()
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
                 turn(now, effects);

@@ -44,7 +44,8 @@ public record Task(
             Optional<Instant> startAfter,
             Optional<Instant> runningSince,
             List<Instant> restarts,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes, Optional<Fence> fence) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes,
+            Optional<Fence> fence) {
         public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of(), 0, Optional.empty());
 
         /// A task that has run for this long ends its slot's crash loop.
@@ -165,7 +166,8 @@ public record Task(
         boolean begins =
                 news.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
         Pace next = begins
-                ? new Pace(pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
+                ? new Pace(
+                        pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes(), pace.fence())
                 : pace;
         return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);
     }

@@ -309,7 +309,9 @@ final class Indexes {
 
     private static List<String> standing(Service service) {
         List<String> ofMode = standingByMode(service);
-        return service.spec().isFenced() ? Stream.concat(ofMode.stream(), Stream.of(FENCED)).toList() : ofMode;
+        return service.spec().isFenced()
+                ? Stream.concat(ofMode.stream(), Stream.of(FENCED)).toList()
+                : ofMode;
     }
 
     private static List<String> standingByMode(Service service) {

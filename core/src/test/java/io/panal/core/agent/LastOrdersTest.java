@@ -39,7 +39,8 @@ class LastOrdersTest {
             case Downward.Changes news -> node.heard(news);
             case Downward.Hosted _,
                     Downward.Welcome _,
-                    Downward.Released _, Downward.OfLeases _,
+                    Downward.Released _,
+                    Downward.OfLeases _,
                     Downward.Taken _,
                     Downward.Surroundings _,
                     Downward.OfImages _ -> throw new AssertionError("no orders: " + word);

@@ -45,7 +45,8 @@ class TaskRequestsTest {
                 "",
                 "",
                 List.of(),
-                Optional.empty(), 0);
+                Optional.empty(),
+                0);
         return TaskRequests.of(
                 order,
                 new Id<>("n1"),

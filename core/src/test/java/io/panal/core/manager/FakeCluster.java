@@ -257,7 +257,10 @@ final class FakeCluster {
             case ManagerEffect.Survived(var fault) -> survived.accept(fault);
             case ManagerEffect.SetAside(var services) -> quarantined = services;
             case ManagerEffect.Counted(var routes) -> traffic = routes;
-            case ManagerEffect.EndSession _, ManagerEffect.Grant _, ManagerEffect.Measured _, ManagerEffect.OfMembers _ -> {}
+            case ManagerEffect.EndSession _,
+                    ManagerEffect.Grant _,
+                    ManagerEffect.Measured _,
+                    ManagerEffect.OfMembers _ -> {}
         }
     }
 
@@ -295,7 +298,9 @@ final class FakeCluster {
             for (FakeNode node : nodes.values()) {
                 if (node.isUp) {
                     hear(new ManagerEvent.HeartbeatReceived(node.id, node.session));
-                    node.leaseRequest().ifPresent(request -> hear(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
+                    node.leaseRequest()
+                            .ifPresent(
+                                    request -> hear(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
                 }
             }
             if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {

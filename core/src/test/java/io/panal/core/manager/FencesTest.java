@@ -11,7 +11,6 @@ import io.panal.core.health.Problems;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Id;
-import io.panal.core.model.Problem;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
@@ -54,7 +53,8 @@ class FencesTest {
     }
 
     private String problems() {
-        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)).toString();
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO))
+                .toString();
     }
 
     @Test
@@ -110,7 +110,8 @@ class FencesTest {
     void anUpdateWaitsForATaskThatDoesNotStop() {
         Task old = running(FENCED);
         nodeOf(old).ends = false;
-        cluster.update(old.serviceId(), spec(FENCED, "node.role!=manager", "{\"Type\": \"tmpfs\", \"Target\": \"/t\"}"));
+        cluster.update(
+                old.serviceId(), spec(FENCED, "node.role!=manager", "{\"Type\": \"tmpfs\", \"Target\": \"/t\"}"));
         assertThat(after(200).running(old.serviceId())).isEmpty();
         nodeOf(old).ends = true;
         assertThat(after(3).running(old.serviceId())).hasSize(1);
@@ -140,7 +141,8 @@ class FencesTest {
             tmpfs | rw   | ''    | node.role==worker | ''
             none  | bind | ''    | node.role==worker | ''
             """)
-    void aDeploymentNamesThePriceOrTheDanger(String type, String options, String label, String constraint, String expected) {
+    void aDeploymentNamesThePriceOrTheDanger(
+            String type, String options, String label, String constraint, String expected) {
         String mount = """
                 {"Type": "volume", "Source": "rows", "Target": "/rows", "VolumeOptions":
                  {"DriverConfig": {"Options": {"type": "%s", "o": "%s", "device": "/rows"}}}}""".formatted(type, options);

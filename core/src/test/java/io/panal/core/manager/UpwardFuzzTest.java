@@ -150,7 +150,8 @@ class UpwardFuzzTest {
             case Upward.OfVolumes(var reports) ->
                 cluster.hear(new ManagerEvent.VolumesReported(HOSTILE, session, reports));
             case Upward.OfLoad(var report) -> cluster.hear(new ManagerEvent.LoadReported(HOSTILE, session, report));
-            case Upward.OfLeases(var request) -> cluster.hear(new ManagerEvent.LeasesRequested(HOSTILE, session, request));
+            case Upward.OfLeases(var request) ->
+                cluster.hear(new ManagerEvent.LeasesRequested(HOSTILE, session, request));
             case Upward.Pausing _ -> cluster.hear(new ManagerEvent.Paused(HOSTILE, session));
             case Upward.Parting _ -> sometimes(new Command.PartNode(HOSTILE));
             case Upward.Farewell _ -> sometimes(new Command.FarewellNode(HOSTILE));

@@ -54,7 +54,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 runtime.look(),
                                 paused(pauses).toList(),
                                 containers.fences().conditions(),
-containers.forwarders().conditions())
+                                containers.forwarders().conditions())
                         .flatMap(List::stream)
                         .toList());
         checks.put(Kind.VOLUMES, disks::mounts);

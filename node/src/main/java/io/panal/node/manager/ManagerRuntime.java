@@ -639,7 +639,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 Optional.ofNullable(sessions.get(session))
                         .ifPresent(to -> to.node().send(Codec.BINARY.write(new Downward.OfLeases(leases))));
             case ManagerEffect.EndSession(Id<Node> _, String session, String reason) ->
-                Optional.ofNullable(sessions.get(session)).ifPresent(to -> to.node().close(reason));
+                Optional.ofNullable(sessions.get(session))
+                        .ifPresent(to -> to.node().close(reason));
             case ManagerEffect.Survived(var fault) ->
                 nodeLog.log(
                         ERROR,

@@ -392,7 +392,7 @@ public final class TaskWork implements AutoCloseable {
         } catch (IOException refused) {
             releaseResources(task);
             var failed = new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage());
-agent.accept(fences().explained(task, failed));
+            agent.accept(fences().explained(task, failed));
             kill(task, container);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

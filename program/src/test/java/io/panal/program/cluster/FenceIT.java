@@ -45,15 +45,18 @@ class FenceIT {
     void deploy() throws Exception {
         swarm = ThreeManagers.make("postgres");
         place = swarm.place();
-        device = here("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s".formatted(place.storage().resolve("shared")));
+        device = here("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s"
+                .formatted(place.storage().resolve("shared")));
         String numbers = here("stat -c '0x%t 0x%T' " + device);
         for (String machine : ThreeManagers.MACHINES) {
             on(machine, "mknod /dev/shared b %s && docker pull -q %s".formatted(numbers, swarm.image()));
         }
-        assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", file(), "shop").said())
+        assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", file(), "shop")
+                        .said())
                 .contains("a second task starts while the first still writes");
         Eventually.asserted(() -> query(home("one"), "create table if not exists orders (id bigint primary key)"));
-        ThreeManagers.MACHINES.forEach(machine -> clients.add(Thread.ofPlatform().daemon().start(() -> insertRows(machine))));
+        ThreeManagers.MACHINES.forEach(
+                machine -> clients.add(Thread.ofPlatform().daemon().start(() -> insertRows(machine))));
     }
 
     @AfterAll
@@ -75,7 +78,8 @@ class FenceIT {
                     volumes: ["db:/shared"]
                 volumes:
                   db: {driver_opts: {type: ext4, device: /dev/shared}}
-                """.formatted(swarm.image())).toString();
+                """.formatted(swarm.image()))
+                .toString();
     }
 
     @Test
@@ -83,7 +87,8 @@ class FenceIT {
     void theLabelAndRestartsOfAllDaemonsStopNothing() {
         String home = home("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
-        assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db").said())
+        assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db")
+                        .said())
                 .contains("without a quorum of managers, its tasks stop");
         Eventually.asserted(() -> on(home, "kill -9 " + WATCHER));
         Eventually.asserted(() -> on(home, "kill -0 " + WATCHER));
@@ -92,7 +97,8 @@ class FenceIT {
             on(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
             Eventually.asserted(() -> on(machine, "! kill -0 %s && docker node ls".formatted(previous)));
             String lease = on(home, "cat /run/panal/fences/*.lease");
-            Eventually.asserted(() -> assertThat(on(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
+            Eventually.asserted(
+                    () -> assertThat(on(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
         }
         assertThat(query(home, "select pg_postmaster_start_time()")).isEqualTo(started);
     }
@@ -108,7 +114,8 @@ class FenceIT {
                     add chain inet cut out { type filter hook output priority -10; };
                     add rule inet cut in ip saddr { %1$s } drop; add rule inet cut out ip daddr { %1$s } drop'
                 """.formatted(peers));
-        Eventually.asserted(() -> assertThat(tasks(other)).contains("waits for the fence to end the previous task on " + home));
+        Eventually.asserted(
+                () -> assertThat(tasks(other)).contains("waits for the fence to end the previous task on " + home));
         assertSuccessorHasAllRows(home);
         assertThat(tasks(other)).contains("ended by its fence");
         assertThat(place.inside(other, "panal doctor").said()).contains("its fence has ended a task");
@@ -134,12 +141,14 @@ class FenceIT {
         String home = home("one");
         ThreeManagers.MACHINES.forEach(machine -> on(machine, "kill -STOP " + DAEMON));
         on(home, "kill -9 " + WATCHER);
-        Eventually.asserted(() -> assertThatThrownBy(() -> new Postgres(place.address(home), PORT).close()).isInstanceOf(SocketTimeoutException.class));
+        Eventually.asserted(() -> assertThatThrownBy(() -> new Postgres(place.address(home), PORT).close())
+                .isInstanceOf(SocketTimeoutException.class));
         on(home, "pgrep -x postgres && kill -CONT " + DAEMON);
         Eventually.asserted(() -> on(home, "! pgrep -x postgres"));
         others(home).forEach(machine -> on(machine, "kill -CONT " + DAEMON));
         assertAllRows("one");
-        assertThat(tasks("one").lines().filter(line -> line.contains("ended by its fence"))).hasSize(3);
+        assertThat(tasks("one").lines().filter(line -> line.contains("ended by its fence")))
+                .hasSize(3);
     }
 
     @Test
@@ -149,7 +158,8 @@ class FenceIT {
         String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
         assertThat(on(home, tables)).contains("panal_fence");
         String container = on(home, "docker ps -q");
-        place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db").must();
+        place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db")
+                .must();
         Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
         assertThat(on(home, tables)).doesNotContain("panal_fence");
         assertThat(on(home, "docker ps -q")).isEqualTo(container);
@@ -194,7 +204,15 @@ class FenceIT {
     }
 
     private String tasks(String asked) {
-        return place.panal(asked, "service", "ps", "--no-trunc", "--format", "{{.Node}} {{.DesiredState}} {{.CurrentState}} {{.Error}}", "shop_db").said();
+        return place.panal(
+                        asked,
+                        "service",
+                        "ps",
+                        "--no-trunc",
+                        "--format",
+                        "{{.Node}} {{.DesiredState}} {{.CurrentState}} {{.Error}}",
+                        "shop_db")
+                .said();
     }
 
     private String home(String asked) {
@@ -206,7 +224,9 @@ class FenceIT {
     }
 
     private static List<String> others(String machine) {
-        return ThreeManagers.MACHINES.stream().filter(other -> !other.equals(machine)).toList();
+        return ThreeManagers.MACHINES.stream()
+                .filter(other -> !other.equals(machine))
+                .toList();
     }
 
     private String on(String machine, String script) {
@@ -214,6 +234,7 @@ class FenceIT {
     }
 
     private static String here(String script) {
-        return Commands.run(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script)).must();
+        return Commands.run(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script))
+                .must();
     }
 }

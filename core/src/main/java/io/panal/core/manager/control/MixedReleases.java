@@ -1,12 +1,10 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
-import io.panal.core.codec.Since;
 import io.panal.core.fence.Fences;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Standby;
 import io.panal.core.store.View;
 import java.util.Optional;
 
@@ -22,7 +20,9 @@ public final class MixedReleases {
     public static Optional<Response> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> spec(command).filter(spec -> spec.isFenced() || StandbyChecks.hasStandby(spec)).map(_ -> Fences.RELEASE))
+                .or(() -> spec(command)
+                        .filter(spec -> spec.isFenced() || StandbyChecks.hasStandby(spec))
+                        .map(_ -> Fences.RELEASE))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()

@@ -9,12 +9,12 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.LabelErrors;
-import io.panal.core.model.PortConfig.PublishMode;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.PortConfig.PublishMode;
+import io.panal.core.model.Service;
 import io.panal.core.model.Service.JobStatus;
 import io.panal.core.model.Service.UpdateState;
 import io.panal.core.model.Service.UpdateStatus;
-import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.route.GuardChanges;
@@ -59,8 +59,9 @@ final class ServiceControl {
     /// The names of volumes may contain the service's id, so they are checked last.
     private static Response stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Optional<String> reason =
-                ScaleChecks.refusal(service, before).or(() -> VolumeChecks.refusal(service, before, unclaimed)).or(() -> StandbyChecks.refusal(service, revision.fresh(), turn, unclaimed));
+        Optional<String> reason = ScaleChecks.refusal(service, before)
+                .or(() -> VolumeChecks.refusal(service, before, unclaimed))
+                .or(() -> StandbyChecks.refusal(service, revision.fresh(), turn, unclaimed));
         if (reason.isPresent()) {
             return Responses.invalid(reason.get());
         }

@@ -134,7 +134,7 @@ final class Orders {
                 revision.managerDigest(),
                 claims(task, view),
                 service.flatMap(known -> Pulls.requested(task, known, view)),
-task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
+                task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 
     private static List<Assignment.Claim> claims(Task task, View view) {

@@ -36,7 +36,8 @@ public final class FencedSlots {
             }
             // A task that was lost before the label came would hold its slot for a day, and one that is lost
             // with a lease ends soon.
-            boolean follows = isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
+            boolean follows =
+                    isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
             if (follows && plan.hasRoom()) {
                 plan.put(task.withFence(isFenced ? Optional.of(fence(service, false, turn)) : Optional.empty()));
             }
@@ -63,7 +64,9 @@ public final class FencedSlots {
         }
         Map<String, Task> free = new TreeMap<>();
         for (Task task : turn.waiting()) {
-            if (task.status().state() != TaskState.PENDING || held.contains(task.id()) || !turn.attends(task.serviceId())) {
+            if (task.status().state() != TaskState.PENDING
+                    || held.contains(task.id())
+                    || !turn.attends(task.serviceId())) {
                 continue;
             }
             Optional<String> reason = Fences.predecessor(task, view).map(other -> awaiting(other, view));
@@ -72,7 +75,10 @@ public final class FencedSlots {
                 if (!task.status().err().equals(reason.get()) && turn.takes(task)) {
                     turn.put(task.waitingBecause(TaskStatus.Reason.SLOT_FENCED, reason.get(), turn.now()));
                 }
-            } else if (view.services().find(task.serviceId()).filter(service -> service.spec().isFenced()).isPresent()
+            } else if (view.services()
+                            .find(task.serviceId())
+                            .filter(service -> service.spec().isFenced())
+                            .isPresent()
                     && free.putIfAbsent(task.serviceId() + "/" + task.place(), task) != null) {
                 held.add(task.id());
             }
@@ -85,7 +91,8 @@ public final class FencedSlots {
         if (!new Placement(view).isLost(other)) {
             return "";
         }
-        String node = other.nodeId().flatMap(view.nodes()::find).map(Node::hostname).orElse("a removed node");
+        String node =
+                other.nodeId().flatMap(view.nodes()::find).map(Node::hostname).orElse("a removed node");
         return other.isLeased()
                 ? "waits for the fence to end the previous task on " + node
                 : "waits for %s, which was lost before it confirmed the fence of the previous task".formatted(node);
@@ -100,8 +107,12 @@ public final class FencedSlots {
         for (Task before : free) {
             Task task = view.tasks().require(before.id());
             if (task.isAssigned()) {
-                boolean isEnforced = task.nodeId().flatMap(view.nodes()::find).filter(Fences::isKnownTo).isPresent();
-                turn.put(task.withFence(Optional.of(fence(view.services().require(task.serviceId()), isEnforced, turn))));
+                boolean isEnforced = task.nodeId()
+                        .flatMap(view.nodes()::find)
+                        .filter(Fences::isKnownTo)
+                        .isPresent();
+                turn.put(task.withFence(
+                        Optional.of(fence(view.services().require(task.serviceId()), isEnforced, turn))));
             }
         }
     }

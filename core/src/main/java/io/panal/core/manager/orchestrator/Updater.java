@@ -201,9 +201,10 @@ final class Updater {
     /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first,
     /// like a fenced one.
     private boolean mustBeAlone(Task task) {
-        return service.spec().isFenced() || VolumeClaims.desired(task, view).stream()
-                .anyMatch(
-                        use -> use.isExclusive() && view.volumeNamed(use.name()).isPresent());
+        return service.spec().isFenced()
+                || VolumeClaims.desired(task, view).stream()
+                        .anyMatch(use -> use.isExclusive()
+                                && view.volumeNamed(use.name()).isPresent());
     }
 
     /// Whether the slot's task is outdated, or was when the slot finished.
