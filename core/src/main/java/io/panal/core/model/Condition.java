@@ -153,6 +153,9 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// A service whose update the swarm has rolled back is a warning until you deploy, update or scale
         /// it again, or [return its stack](stacks.md#releases). A rollback that you have asked for is none.
         ///
+        /// A [fence](fence.md) that a node has not confirmed is a warning. A task that its fence has ended
+        /// is a note for an hour, and so is a single writer to shared storage while it has no fence.
+        ///
         /// Nodes also name a task that has listened on none of its published TCP ports for 30 seconds, and
         /// one that its `--limit-cpu` holds back all the time. That is a note if it listens on no port.
         SERVICES,
