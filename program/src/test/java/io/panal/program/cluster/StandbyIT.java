@@ -72,7 +72,7 @@ class StandbyIT {
 
     private String container() {
         String owner = node("Hostname");
-        return Eventually.holds("the container", () -> place.panal(owner, "ps", "-q", "-f", "name=shop_db").out().strip(), id -> !id.isEmpty());
+        return Eventually.holds("the container", () -> place.docker(owner, "ps", "-q", "-f", "name=shop_db").out().strip(), id -> !id.isEmpty());
     }
 
     private String inDatabase(String script) {
