@@ -6,6 +6,8 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.system.Held;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.time.Deadline;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pause;
@@ -26,12 +28,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import io.panal.kernel.time.Deadline;
 
 /// Sends rounds of this node's volumes to their standbys. Thread-safe.
 final class StandbySources {
     private static final Pattern REQUEST = Pattern.compile("(\\w+) (\\d{1,18}) ROUND");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration THAW_TIMEOUT = Duration.ofSeconds(5);
     /// How long the standby's node waits for this one to get the same orders.
     private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(20);
     /// The standby's node may begin a round again, but cannot keep the tasks paused that way.
@@ -88,6 +90,17 @@ final class StandbySources {
             standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
             if (!standby.turn.isLocked() && served.stream().noneMatch(each -> each.serve().standby().equals(id))) {
                 standbys.remove(id);
+            }
+        });
+    }
+
+    /// Ends all rounds, and waits a while for their tasks to be thawed: the next daemon may be long in coming.
+    void close() {
+        follow(List.of());
+        Deadline end = Deadline.after(THAW_TIMEOUT);
+        Interrupts.runOrReturn(() -> {
+            while (!end.isOver() && standbys.values().stream().anyMatch(standby -> standby.turn.isLocked())) {
+                Thread.sleep(POLL_INTERVAL);
             }
         });
     }

@@ -439,7 +439,7 @@ public final class VolumeKeeper implements AutoCloseable {
         jobs.values().forEach(Job::cancel);
         backups.cancel();
         standbys.cancel();
-        sources.follow(List.of());
+        sources.close();
         senders.keepOnly(Set.of());
     }
 }

@@ -210,6 +210,38 @@ class StandbyCopyTest {
     }
 
     @Test
+    void sqliteWithALogAndMappingsIsWholeAfterEachRound() throws Exception {
+        disks("ext4", "ext4");
+        Process service = Copies.startPython(data("a"), """
+                import sqlite3, time
+                db = sqlite3.connect('db')
+                db.executescript('pragma journal_mode=wal; pragma mmap_size=99999999; pragma synchronous=off;'
+                    'pragma wal_autocheckpoint=100; create table t(n, pad); create index i on t(n)')
+                with db: db.executemany('insert into t values (0, randomblob(900))', [()] * 5000)
+                print()
+                while True:
+                    time.sleep(0.001)
+                    with db: db.executemany('update t set n = n + ? where rowid = ?', [(n, random.randint(1, 5000)) for n in (1, -1)])
+                """);
+        try {
+            assertThat(service.inputReader().readLine()).isEmpty();
+            String pid = Long.toString(service.pid());
+            beforePause = () -> run(disks, "sh", "-c", "kill -STOP $0; until grep -q stopped /proc/$0/status; do :; done", pid);
+            afterPause = () -> run(disks, "sh", "-c", "kill -CONT $0", pid);
+            for (int turn = 0; turn < 5; turn++) {
+                round();
+                assertThat(python(disks, """
+                        import sqlite3
+                        db = sqlite3.connect(shutil.copytree('to/a/_data', 'tried%d') + '/db')
+                        print(*db.execute('select *, (select sum(n) || " " || count(*) from t) from pragma_integrity_check').fetchone())
+                        """.formatted(turn))).isEqualTo("ok 0 5000\n");
+            }
+        } finally {
+            service.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
     void aCrashAfterAnyStepLeavesAllVolumesOfOneRound() throws Exception {
         disks("ext4", "ext4");
         volumes = List.of("a", "b");
