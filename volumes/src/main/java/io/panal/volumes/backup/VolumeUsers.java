@@ -10,6 +10,7 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.volumes.transfer.Pause;
 import java.io.IOException;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 /// Finds the running containers that mount a volume, and freezes them for a while.
 final class VolumeUsers {
     private static final System.Logger LOG = System.getLogger(VolumeUsers.class.getName());
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Containers containers;
     /// The ids of the frozen containers, for the next daemon.
@@ -97,13 +100,17 @@ final class VolumeUsers {
         }
     }
 
-    /// A container that has just ended needs no pause.
-    private void freeze(String id) throws IOException {
+    /// A container that has just ended needs no pause. The runtime knows of its end before the daemon does.
+    private void freeze(String id) throws IOException, InterruptedException {
         try {
             containers.pause(id);
         } catch (IOException refused) {
-            if (containers.find(id).filter(container -> container.state().isRunning()).isPresent()) {
-                throw refused;
+            Deadline end = Deadline.after(EXIT_TIMEOUT);
+            while (containers.find(id).filter(container -> container.state().isRunning()).isPresent()) {
+                if (end.isOver()) {
+                    throw refused;
+                }
+                Thread.sleep(POLL_INTERVAL);
             }
         }
     }
