@@ -3,7 +3,8 @@
 
   speed   transactions a second without a standby, and then with one; the pauses and the rounds
   power   the database's server loses its network and all its processes in a round, and the standby takes over by itself. Twice:
-          first the leader's server, then the one that has taken over. The host's page cache survives, unlike a real server's
+          first the leader's server, then the one that has taken over, which may lead by then.
+          The host's page cache survives, unlike a real server's
 
 A client inserts 20 numbered rows a second through a server that stays; the rows lost are given as the seconds in which they were
 acknowledged. After each take-over, pgbench's sums must agree and pg_amcheck must pass. All machines share this host's cores and disk.
@@ -223,4 +224,4 @@ try:
     measure()
 finally:
     machine("rm", "-y", *NODES)
-    shutil.rmtree(os.environ["MACHINE_STORAGE_PATH"])
+    shutil.rmtree(os.environ["MACHINE_STORAGE_PATH"], ignore_errors=True)
