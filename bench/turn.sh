@@ -7,6 +7,7 @@
 #   bench/turn.sh steps NODES TASKS                     one step of an update, of a global service's update, of a job
 #   bench/turn.sh features NODES FEW MANY               a service's life with each feature at two sizes; ONLY=REGEX, ROUNDS=N
 #   bench/turn.sh lists NODES SERVICES TASKS_OF_EACH    service ls, and service ps of one
+#   bench/turn.sh what-if NODES SERVICES TASKS_OF_EACH  node what-if of one node beside service ls, and of all nodes
 #   bench/turn.sh parts [OPTIONS_OF_JMH]                finding, applying, encoding and decoding a task; Maven fetches JMH
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -17,7 +18,7 @@ work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 path="$work:$work/*:$program/lib/*"
 source=Turns main=io.panal.bench.Turns
-if [ "${1:?place, more, waiting, network, steps, features, lists or parts}" = parts ]; then
+if [ "${1:?place, more, waiting, network, steps, features, lists, what-if or parts}" = parts ]; then
     shift
     source=Parts main=org.openjdk.jmh.Main
     for library in org.openjdk.jmh:jmh-{core,generator-annprocess}:1.37 net.sf.jopt-simple:jopt-simple:5.0.4 org.apache.commons:commons-math3:3.6.1; do

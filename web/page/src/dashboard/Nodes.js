@@ -4,6 +4,7 @@ import { ofNode } from '../picture/actions.js';
 import { standingOf } from '../picture/Column.js';
 import { nameOf } from '../picture/scene.js';
 import { troubleOf } from '../picture/states.js';
+import { IfItDies } from '../picture/WhatIf.js';
 import { Usage, useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { number, size } from './formats.js';
@@ -71,5 +72,6 @@ export function NodePage({ cluster, name }) {
         <${Facts} of=${facts} />
         <${Usage} cluster=${cluster} of=${{ kind: 'node', id: node.id }} />
         <${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${tasks} empty=${say('dashboard.noTasks')} isOfNode /><//>
+        ${picture.reachable && node.state === 'ready' && html`<${IfItDies} scope=${scope} node=${node} />`}
     <//>`;
 }

@@ -1,7 +1,8 @@
 // The swarm's own list of problems. Only Docker has none, and gets the rules of troubles.js.
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
-import { language, say } from '../words.js';
+import { sentence } from '../parts/sentence.js';
+import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
 import { isCritical, looksTroubled, urgencyOf } from './troubles.js';
@@ -15,10 +16,6 @@ const EFFECTS = 12;
 
 /** @param {string} scope @param {Picture | null} picture null asks nothing @returns {import('./answers.js').Answer<{ lists: boolean, problems: Problem[] }>} */
 export const useProblems = (scope, picture) => useAnswer(picture?.reachable ? scope + '/problems' : null, [picture?.services.size], EVERY_MS);
-
-/** The swarm speaks English, and puts commands between backticks. @param {string} text */
-const sentence = (text) =>
-    html`<p class="verbatim" lang=${language.value === 'en' ? undefined : 'en'}>${(text[0].toUpperCase() + text.slice(1)).split('`').map((part, at) => (at % 2 ? html`<code>${part}</code>` : part))}</p>`;
 
 /** @param {Cluster} cluster @param {Problem} problem */
 function linkOf({ link }, { type, object, name }) {

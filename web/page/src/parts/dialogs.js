@@ -7,7 +7,7 @@ import { html } from './html.js';
 
 /**
  * @typedef {{
- *   title: string, text?: string, action: string, danger?: boolean,
+ *   title: string, text?: string, details?: unknown, action: string, danger?: boolean,
  *   fields?: { name: string, label: string, value?: string, type?: string, required?: boolean, pattern?: string, hint?: string, options?: [string, string][] }[],
  * }} Question
  */
@@ -88,6 +88,7 @@ export function Questions() {
     const submit = (form) => asked.answer(/** @type {Record<string, string>} */ (Object.fromEntries(form)));
     return html`<${Dialog} key=${asked} title=${asked.title} onClose=${() => asked.answer(null)} onSubmit=${submit}>
         ${asked.text && html`<p class="soft">${asked.text}</p>`}
+        ${asked.details}
         ${asked.fields?.map((field, at) => html`<${Field} field=${field} first=${at === 0} />`)}
         <footer>
             <${Button} label=${say('parts.cancel')} onClick=${() => asked.answer(null)} />

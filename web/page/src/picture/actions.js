@@ -1,8 +1,10 @@
 // What can be done with a machine or a service: questions first, then the deed.
 import { question } from '../parts/dialogs.js';
+import { html } from '../parts/html.js';
 import { attempt } from '../parts/toasts.js';
 import { say } from '../words.js';
 import * as engine from './engine.js';
+import { IfDrained } from './WhatIf.js';
 
 /** @typedef {import('../parts/Menu.js').Item} Item */
 
@@ -18,9 +20,9 @@ async function withValue(title, field, deed) {
     if (given) await attempt(() => deed(given.value));
 }
 
-/** @param {string} key of the action's word; the question's keys end with `Ask` and `What` @param {string} name @param {() => Promise<unknown>} deed */
-async function afterYes(key, name, deed) {
-    if (await question({ title: say(key + 'Ask', { name }), text: say(key + 'What', { name }), action: say(key), danger: true })) await attempt(deed);
+/** @param {string} key of the action's word; the question's keys end with `Ask` and `What` @param {string} name @param {() => Promise<unknown>} deed @param {unknown} [details] */
+async function afterYes(key, name, deed, details) {
+    if (await question({ title: say(key + 'Ask', { name }), text: say(key + 'What', { name }), details, action: say(key), danger: true })) await attempt(deed);
 }
 
 /** @param {string} scope @param {ClusterService} service @returns {Item[]} */
@@ -75,7 +77,7 @@ export function ofNode(scope, node) {
         disabled: node.availability === to,
         onSelect() {
             const deed = () => engine.setAvailability(scope, id, to);
-            return to === 'drain' ? afterYes('picture.drain', name, deed) : attempt(deed);
+            return to === 'drain' ? afterYes('picture.drain', name, deed, html`<${IfDrained} scope=${scope} id=${id} />`) : attempt(deed);
         },
     });
     const isManager = node.role === 'manager';

@@ -122,11 +122,12 @@ final class SimulatedEngine implements EngineTransport {
                         Map.of("Descriptor", Map.of("digest", ImageBehaviour.digest(image)), "Platforms", List.of())));
     }
 
-    private static Response response(ApiResult result) {
+    private Response response(ApiResult result) {
         return switch (result) {
             case ApiResult.Answered(int status, var body) ->
                 body.map(tree -> json(status, tree)).orElseGet(() -> response(status, ""));
             case ApiResult.Listed listed -> response(listed.collected());
+            case ApiResult.Costly costly -> response(costly.response().apply(swarm.world().now()));
             case ApiResult.NotMine _ -> json(404, Map.of("message", "page not found"));
             case ApiResult.Submit submit -> throw new IllegalStateException("not answered: " + submit);
         };
@@ -139,7 +140,7 @@ final class SimulatedEngine implements EngineTransport {
     private static Response response(int status, String body) {
         return new Response(
                 status,
-                Map.of("api-version", API_VERSION),
+                Map.of("api-version", API_VERSION, "server", "Panal/simulated"),
                 new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -43,6 +43,24 @@ final class Lists {
         }
     }
 
+    /// Asks about each worker, as `panal node what-if` does.
+    static void whatIf(View view) {
+        var threads = ManagementFactory.getThreadMXBean();
+        List<String> paths = view.nodes().all().stream()
+                .filter(node -> !node.isManager())
+                .map(node -> "/panal/nodes/%s/what-if".formatted(node.id()))
+                .toList();
+        for (int round = 1; round <= 5; round++) {
+            String path = paths.get(round % paths.size());
+            System.out.printf(
+                    "round %d: service ls %s; what-if %s; of a drain %s%n",
+                    round, answered(view, "/services", "status=true"), answered(view, path, ""), answered(view, path, "drain=1"));
+        }
+        long begin = threads.getCurrentThreadCpuTime();
+        paths.forEach(path -> answered(view, path, "brief=1"));
+        System.out.printf("what-if of all %,d nodes: %.1f s%n", paths.size(), (threads.getCurrentThreadCpuTime() - begin) / 1e9);
+    }
+
     private static String answered(View view, String path, String query) {
         var threads = ManagementFactory.getThreadMXBean();
         ClusterApi api = new ClusterApi(() -> "unused", NO_KEYS);
@@ -53,6 +71,10 @@ final class Lists {
                 new Standing.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
         if (result instanceof ApiResult.Listed(var elements)) {
             int bytes = elements.mapToInt(each -> Codec.JSON.write(each).length + 1).sum();
+            return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
+        }
+        if (result instanceof ApiResult.Costly(var response)) {
+            int bytes = Codec.JSON.write(response.apply(Fleet.BEGIN.plusSeconds(60)).body().orElseThrow()).length;
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         throw new IllegalStateException("%s was answered with %s".formatted(path, result));

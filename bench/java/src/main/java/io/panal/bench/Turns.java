@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /// What the leader's turns cost in processor time, without log, links and nodes.
 ///
-/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network` or `lists` with `NODES SERVICES TASKS_OF_EACH`
+/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network`, `what-if` or `lists` with `NODES SERVICES TASKS_OF_EACH`
 public final class Turns {
     private static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"net\"}],";
     private static final String NOWHERE = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
@@ -36,6 +36,7 @@ public final class Turns {
             case "network" -> network(numbers[0], numbers[1], numbers[2]);
             case "features" -> Features.measure(numbers[0], numbers[1], numbers[2], System.getProperty("only", ".*"));
             case "steps" -> steps(numbers[0], numbers[1]);
+            case "what-if" -> Lists.whatIf(new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());
             case "lists" ->
                 Lists.measure(
                         new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// The commands behind `node`.
 public final class NodeCommands {
     private static final List<String> NAMES =
-            List.of("demote", "inspect", "ls", "promote", "ps", "rebalance", "rm", "update");
+            List.of("demote", "inspect", "ls", "promote", "ps", "rebalance", "rm", "update", "what-if");
 
     private NodeCommands() {}
 
@@ -31,6 +31,7 @@ public final class NodeCommands {
                     case "rebalance" -> NodeRebalance.command();
                     case "rm", "remove" -> NodeRemove.command();
                     case "update" -> NodeUpdate.command();
+                    case "what-if" -> NodeWhatIf.command();
                     default -> null;
                 });
     }

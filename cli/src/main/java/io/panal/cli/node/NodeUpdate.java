@@ -51,6 +51,9 @@ final class NodeUpdate implements Subcommand.Action {
             }
             labels.map().remove(key);
         }
+        if (arguments.text("availability").equals("drain") && session.engine().isPanal()) {
+            NodeWhatIf.warnOfDrain(node.text("ID"), session);
+        }
         send(session.engine(), node);
         session.out().println(reference);
         if (arguments.text("availability").equals("drain") && node.isTrue("HasMembers")) {

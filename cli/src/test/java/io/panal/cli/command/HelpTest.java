@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The help of the docker client 28.2.2, 80 characters wide, with this program's name, and with `swarm invite`,
-/// `swarm update --allow`, `node rebalance` and `service why`, which docker does not have.
+/// `swarm update --allow`, `node rebalance`, `node what-if` and `service why`, which docker does not have.
 class HelpTest {
     static Stream<Path> recorded() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/help"))) {

@@ -22,6 +22,7 @@ public final class EngineClient implements AutoCloseable {
     private final EngineTransport connection;
     private final String requested;
     private String version = "";
+    private boolean isPanal;
 
     /// @param dial connects to the daemon
     /// @param desiredVersion the API version to use; empty to negotiate one with the daemon
@@ -150,7 +151,14 @@ public final class EngineClient implements AutoCloseable {
     }
 
     private Response send(String method, RequestPath path, String headers, byte[] body) throws IOException {
-        return checked(connection.send(method, "/v" + version() + path, headers, body));
+        Response response = connection.send(method, "/v" + version() + path, headers, body);
+        isPanal = response.header("server").startsWith("Panal/");
+        return checked(response);
+    }
+
+    /// Whether the last response came from Panal's daemon. It costs no request.
+    public boolean isPanal() {
+        return isPanal;
     }
 
     /// @throws RefusedException with the daemon's reason, if the status is an error

@@ -45,6 +45,7 @@ public enum Operation {
     NODE_INSPECT("GET /nodes/{id}", Right.VIEW, Subject.NODE, Place.CLUSTER),
     NODE_UPDATE("POST /nodes/{id}/update", Right.ADMIN, Subject.NODE, Place.CLUSTER),
     NODE_REMOVE("DELETE /nodes/{id}", Right.ADMIN, Subject.NODE, Place.CLUSTER),
+    NODE_WHAT_IF("GET /panal/nodes/{id}/what-if", Right.VIEW, Subject.NODE, Place.CLUSTER),
     REBALANCE_BEGIN("POST /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     REBALANCE_PLAN("GET /panal/rebalance/plan", Right.ADMIN, Subject.NONE, Place.CLUSTER),
     REBALANCE_LIST("GET /panal/rebalance", Right.ADMIN, Subject.NONE, Place.CLUSTER),

@@ -3,6 +3,7 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -40,6 +41,11 @@ public sealed interface ApiResult {
             return Answered.json(200, elements.toList());
         }
     }
+
+    /// The response takes so much processor time that a node computes one at a time.
+    ///
+    /// @param response gets the present time
+    record Costly(Function<Instant, Answered> response) implements ApiResult {}
 
     /// The leader must carry out a command. [#outcome] converts its answer to a response.
     ///

@@ -82,6 +82,7 @@ public final class ClusterApi {
             case NODE_INSPECT -> NodeCalls.inspect(ask, name);
             case NODE_UPDATE -> NodeCalls.update(ask, name);
             case NODE_REMOVE -> NodeCalls.remove(ask, name);
+            case NODE_WHAT_IF -> WhatIfCalls.forecast(ask, name);
             case REBALANCE_BEGIN -> withoutResponse(new Command.RebalanceServices(RebalanceCalls.named(ask)));
             case REBALANCE_PLAN -> RebalanceCalls.proposal(ask);
             case REBALANCE_LIST -> RebalanceCalls.list(ask);

@@ -228,7 +228,7 @@ public final class Problems {
     }
 
     /// The first few names: `a, b, c and 4 more`.
-    static String some(Collection<String> names) {
+    public static String some(Collection<String> names) {
         String first = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
         return names.size() <= 3 ? first : "%s and %d more".formatted(first, names.size() - 3);
     }

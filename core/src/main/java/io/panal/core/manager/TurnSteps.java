@@ -63,12 +63,17 @@ final class TurnSteps {
 
     /// @return see [Dispatcher#overdueAt]
     static Instant run(Turn turn, Memory memory, Secrets secrets) {
+        memory.dispatcher().reconcile(turn);
+        memory.members().record(turn);
+        ClusterControl.endRotation(turn);
+        return decide(turn, memory, secrets);
+    }
+
+    /// The steps after the news of the nodes, which a [Projection] makes up.
+    static Instant decide(Turn turn, Memory memory, Secrets secrets) {
         Agenda agenda = memory.agenda();
         Dispatcher dispatcher = memory.dispatcher();
         VolumeSteps volumes = memory.volumes();
-        dispatcher.reconcile(turn);
-        memory.members().record(turn);
-        ClusterControl.endRotation(turn);
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.worksForAll();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));

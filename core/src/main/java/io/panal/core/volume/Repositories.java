@@ -50,6 +50,13 @@ public final class Repositories {
         return Base64.getEncoder().encodeToString(derived(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Whether a secret names a directory of the node that makes the backup.
+    public static boolean isDirectory(Secret secret) {
+        return new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8)
+                .lines()
+                .anyMatch(line -> line.startsWith(LOCATION + "=/"));
+    }
+
     private static String derivedLine(String line, String path) {
         String[] parts = line.split("=", 2);
         if (line.isBlank() || line.startsWith("#")) {

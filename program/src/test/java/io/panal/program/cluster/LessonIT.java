@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Test;
 /// Those that the page's own tests do not solve by clicks (`web/page/test/lesson.test.mjs`); both go through the same
 /// machines, as a student may who keeps them from one lesson to the next.
 class LessonIT {
-    private static final List<String> LESSONS = List.of("managing", "challenge", "scaling");
+    /// `-Dpanal.lessons=what-if` runs only that one.
+    private static final List<String> LESSONS = List.of(System.getProperty("panal.lessons", "managing,challenge,scaling,what-if").split(","));
+
     private static final String LEFT_BEHIND = "docker service ls -q | xargs -r docker service rm";
     private static final Pattern OFFERED = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");
     /// What a solution adds to a command of the text.

@@ -1,5 +1,11 @@
 package io.panal.web.server;
 
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.core.access.Operation;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -12,6 +18,7 @@ import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Map;
 
 /// The calls of the dashboard's pages. The playground has the same ones for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
@@ -26,12 +33,13 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/volumes", this::volumes);
         router.on("GET", access.path() + "/routes", this::routes);
         router.on("GET", access.path() + "/problems", this::problems);
+        router.on("GET", access.path() + "/nodes/{id}/what-if", this::whatIf);
         new StackRoutes(access).add(router);
         new UsageRoutes(access).add(router);
     }
 
     private void tasks(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), service(call)));
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), id(call)));
     }
 
     private void volumes(Call call) throws IOException {
@@ -46,15 +54,29 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, ShownProblems.read(access.manager(call), access.isReader(call)));
     }
 
+    /// Docker and earlier releases do not know the question; the page then gets an empty object.
+    private void whatIf(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, id(call)).with("drain", call.query().isSet("drain"));
+        DaemonAddress manager = access.manager(call);
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            JsonRecords.respond(call.exchange(), 200, engine.get(path).map());
+        } catch (RefusedException refused) {
+            if (!refused.isNotFound()) {
+                throw refused;
+            }
+            JsonRecords.respond(call.exchange(), 200, Map.of());
+        }
+    }
+
     private void reasons(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), service(call)));
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), id(call)));
     }
 
     /// A reader must not choose another path of the engine.
-    private static String service(Call call) throws HttpRefusal {
+    private static String id(Call call) throws HttpRefusal {
         String id = call.name("id");
         if (!id.matches("\\w[\\w.-]*")) {
-            throw new HttpRefusal(400, "\"%s\" is not a service's id or name".formatted(id));
+            throw new HttpRefusal(400, "\"%s\" is not an id or a name".formatted(id));
         }
         return id;
     }

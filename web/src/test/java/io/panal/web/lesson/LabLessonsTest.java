@@ -32,7 +32,7 @@ class LabLessonsTest {
     void theyComeInTheirOrder() throws IOException {
         assertThat(lessons())
                 .extracting(LessonCourse::name)
-                .containsExactly("cluster", "services", "managing", "challenge", "scaling");
+                .containsExactly("cluster", "services", "managing", "challenge", "scaling", "what-if");
     }
 
     @Test

@@ -38,6 +38,13 @@ public final class Verdicts {
 
     private Instant due = Instant.EPOCH;
 
+    /// Verdicts that judge a release only when one of its updates ends.
+    public static Verdicts withoutPolling() {
+        var verdicts = new Verdicts();
+        verdicts.due = Instant.MAX;
+        return verdicts;
+    }
+
     public Optional<Instant> wakeAt(View view) {
         return view.openReleases().isEmpty() ? Optional.empty() : Optional.of(due);
     }

@@ -9,6 +9,7 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.store.View;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,6 +36,31 @@ public final class NodeSuitability {
         return view.nodes().all().stream()
                 .map(node -> new OnNode(node.id(), suitability.reason(node)))
                 .toList();
+    }
+
+    /// What would give a node to a task that has found none.
+    public static String cure(Task waiting, View view) {
+        Need need = Need.of(view.revisionOf(waiting));
+        String service = view.services().require(waiting.serviceId()).spec().name();
+        List<Node> open = view.nodes().all().stream().filter(Filters::takesTasks).toList();
+        Refusal nearest = open.stream()
+                .filter(node -> Constraint.allMatch(need.constraints(), node))
+                .flatMap(node -> Candidate.of(node, need, view).refusal(need).stream())
+                .max(Comparator.naturalOrder())
+                .orElse(open.isEmpty() ? Refusal.NOT_AVAILABLE : Refusal.CONSTRAINTS);
+        return switch (nearest) {
+            case NOT_AVAILABLE -> "add a node with `panal swarm invite`, or make one active";
+            case RESOURCES -> "add a node, or reserve less, as with `docker service update --reserve-memory SIZE %s`".formatted(service);
+            case PLUGIN, PLATFORM -> "add a node with the platform and the drivers that the service needs";
+            case CONSTRAINTS -> "let a second node meet its constraints, as with `docker node update --label-add KEY=VALUE NODE`";
+            case HOST_PORT -> "add a node, or publish the port with `mode: ingress`";
+            case MAX_REPLICAS -> "add a node, or run `docker service update --replicas-max-per-node %d %s`".formatted(need.maxReplicas() + 1, service);
+        };
+    }
+
+    /// Whether a task waits for the node on whose disk its volume with `o: bind` is.
+    public static boolean isBoundToDisk(Task waiting, View view) {
+        return LocalData.of(waiting, view).isPresent();
     }
 
     /// Why a node refuses a task, as a clause that can follow "which"; empty if it accepts the task.

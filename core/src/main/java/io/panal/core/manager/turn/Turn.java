@@ -31,6 +31,7 @@ public final class Turn {
     private final ErrorGate errorGate;
     private Optional<Suspect> suspect = Optional.empty();
     private Predicate<Id<Node>> isHeard = _ -> true;
+    private Predicate<Id<Service>> isConcerned = _ -> true;
 
     /// Whose input the turn works on, and who is therefore blamed if it fails.
     public sealed interface Suspect {
@@ -76,9 +77,13 @@ public final class Turn {
 
     /// Each step asks this before it works for a service, and passes over one that is set aside.
     public boolean attends(Id<Service> service) {
-        boolean isAttended = !quarantine.contains(service);
+        boolean isAttended = !quarantine.contains(service) && isConcerned.test(service);
         suspect = isAttended ? Optional.of(new Suspect.OfService(service)) : Optional.empty();
         return isAttended;
+    }
+
+    public void attendsOnly(Predicate<Id<Service>> services) {
+        isConcerned = services;
     }
 
     public void worksFor(Suspect next) {

@@ -33,6 +33,13 @@ public final class VolumeSteps {
     private Instant sweepAt = Instant.EPOCH;
     private Instant budgetsAt = Instant.EPOCH;
 
+    /// Steps that examine only the volumes that changes affect.
+    public static VolumeSteps withoutSweep() {
+        var steps = new VolumeSteps();
+        steps.sweepAt = Instant.MAX;
+        return steps;
+    }
+
     /// Examines all volumes in the next turn, because the changes of the last one may be lost.
     public void beginAnew() {
         sweepAt = Instant.EPOCH;

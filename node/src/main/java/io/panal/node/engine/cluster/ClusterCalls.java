@@ -16,12 +16,15 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.access.Caller;
+import io.panal.http.access.CostlyWork;
 import io.panal.kernel.system.PortOwners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,6 +39,7 @@ public final class ClusterCalls {
     private final Swarm swarm;
     private final SecureRandom random = new SecureRandom();
     private final ClusterApi api;
+    private final CostlyWork costly = new CostlyWork(Duration.ofSeconds(10));
     private final ServiceBodies services;
     private final MovedTags tags;
     private final ManagerDigests digests;
@@ -133,6 +137,8 @@ public final class ClusterCalls {
             case ApiResult.Answered answered -> JsonBodies.respond(call, answered);
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
+            case ApiResult.Costly(var response) ->
+                JsonBodies.respond(call, costly.run(Caller.isLimited(), () -> response.apply(Instant.now())));
             case ApiResult.Submit submit -> {
                 Response response = submit(StockDeployments.added(submit.command(), call, view), view);
                 if (ServiceBodies.hasLostItsName(request, completed, response)) {

@@ -1,0 +1,43 @@
+package io.panal.core.api;
+
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem;
+import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Forecast;
+import java.util.List;
+import java.util.Optional;
+
+/// `GET /panal/nodes/{id}/what-if`. With `drain` it asks about a drain, and `brief` leaves out the notes.
+final class WhatIfCalls {
+    /// @param partial whether it covers only the stacks that a user sees
+    record Shown(String id, String hostname, boolean survives, boolean partial, List<Consequence> consequences) {}
+
+    private WhatIfCalls() {}
+
+    static ApiResult forecast(Ask ask, String name) {
+        Node node = Lookup.node(ask.view(), name);
+        boolean isDrain = ask.query().isSet("drain");
+        boolean isBrief = ask.query().isSet("brief");
+        return new ApiResult.Costly(now -> {
+            var forecast = new Forecast(Forecast.of(node, isDrain, ask.view(), now).consequences().stream()
+                    .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
+                    .flatMap(consequence -> visible(consequence, ask).stream())
+                    .toList());
+            return ApiResult.Answered.json(200, new Shown(node.id().value(), Problem.Subject.of(node).name(), forecast.survives(), ask.visibility().isPresent(), forecast.consequences()));
+        });
+    }
+
+    /// Each user may list the managers and the addresses.
+    private static Optional<Consequence> visible(Consequence consequence, Ask ask) {
+        if (ask.visibility().isEmpty()) {
+            return Optional.of(consequence);
+        }
+        Problem.Subject object = consequence.object();
+        if (List.of("service", "volume").contains(object.type())) {
+            return ask.view().find(object.type(), object.id()).filter(ask::sees).map(_ -> consequence);
+        }
+        return consequence.kind() == Consequence.Kind.REGISTRY_LOST ? Optional.empty()
+                : Optional.of(consequence.cure().isEmpty() ? consequence : consequence.withCure("ask an administrator"));
+    }
+}

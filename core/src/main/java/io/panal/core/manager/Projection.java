@@ -1,0 +1,167 @@
+package io.panal.core.manager;
+
+import io.panal.core.Jumps;
+import io.panal.core.manager.dispatcher.Dispatcher;
+import io.panal.core.manager.keys.Secrets;
+import io.panal.core.manager.orchestrator.Rollouts;
+import io.panal.core.manager.orchestrator.Verdicts;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.turn.Agenda;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.manager.turn.Moment;
+import io.panal.core.manager.turn.Names;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.VolumeSteps;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Runs the leader's steps on a state that is never committed, to see where the work of one node would go.
+///
+/// It plays only the nodes' part: each task starts or stops as ordered, and each copy succeeds.
+public final class Projection {
+    /// A drain needs a few turns for each member of a cluster, and for each phase of a move.
+    private static final int TURNS_MAX = 64;
+
+    /// No entry of the log limits these turns.
+    private static final Limits LIMITS = Limits.DEFAULT.batching(1 << 24);
+
+    private final Node node;
+    private final Instant begin;
+    private final List<Task> tasks;
+    private final Set<Id<Service>> services = new LinkedHashSet<>();
+    private final Names names = new Names(0);
+    private final Secrets secrets = new Secrets("keys that nothing uses");
+    private final TurnSteps.Memory memory;
+    private View view;
+    private Duration elapsed = Duration.ZERO;
+
+    private Projection(Node node, View view, Instant now) {
+        this.node = node;
+        this.view = view;
+        begin = now;
+        tasks = tasksOn(node, view);
+        memory = new TurnSteps.Memory(new Agenda(), new Rollouts(), new Dispatcher(LIMITS, now), VolumeSteps.withoutSweep(), new MemberReconciler(), Verdicts.withoutPolling());
+        Map<String, Volume.Content> shared = new TreeMap<>();
+        for (Task task : tasks) {
+            services.add(task.serviceId());
+            VolumeClaims.uses(task, view).stream()
+                    .filter(use -> isShared(use, view))
+                    .forEach(use -> shared.put(use.name(), Volume.Content.SHARED));
+        }
+        memory.dispatcher().unclaimed().reported(node.id(), shared);
+        for (Volume volume : view.volumesOn(node.id())) {
+            view.mounts().usersOf(volume.name()).forEach(user -> services.add(user.service()));
+        }
+    }
+
+    /// The tasks that a node runs or starts.
+    public static List<Task> tasksOn(Node node, View view) {
+        return view.tasksOn(node.id()).stream()
+                .filter(task -> task.isLive() && task.isAssigned() && view.services().find(task.serviceId()).isPresent())
+                .toList();
+    }
+
+    /// Whether the volume of an assigned task was made by hand with a file system of its own. Only the leader is
+    /// told so, but it would have pinned any other.
+    public static boolean isShared(VolumeUse use, View view) {
+        return use.isPinned() && view.volumeNamed(use.name()).isEmpty();
+    }
+
+    /// The tasks of a task's slot and iteration.
+    public static Stream<Task> slotOf(Task task, View view) {
+        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+                .filter(other -> other.origin().jobIteration() == task.origin().jobIteration());
+    }
+
+    /// The state after a leader has called the node down, and its leases have ended.
+    public static View ofDeath(Node node, View view, Instant now) {
+        return new Projection(node, view, now).died();
+    }
+
+    /// The state when a drain of the node has come as far as it can.
+    public static View ofDrain(Node node, View view, Instant now) {
+        return new Projection(node, view, now).drained();
+    }
+
+    private View died() {
+        elapsed = LIMITS.silence();
+        run(turn -> turn.put(node.heard(Node.State.DOWN, "")));
+        List<Task> leased = view.tasksOn(node.id()).stream().filter(task -> task.isLeased() && !task.isEnded()).toList();
+        if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
+            elapsed = Fences.LEASE.plus(Fences.MARGIN);
+            run(turn -> leased.forEach(task -> LeaseGrants.lapse(task, turn)));
+        }
+        return view;
+    }
+
+    private View drained() {
+        Node.NodeSpec spec = node.spec();
+        run(turn -> turn.put(node.respecified(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
+        Duration pause = services.stream()
+                .map(view.services()::require)
+                .filter(service -> service.spec().maxUnavailable().isPresent())
+                .map(DisruptionBudget::monitor)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO)
+                .plusSeconds(1);
+        long version = -1;
+        for (int turns = 0; turns < TURNS_MAX && version != view.version(); turns++) {
+            version = view.version();
+            elapsed = elapsed.plus(pause);
+            run(this::obey);
+        }
+        return view;
+    }
+
+    private void obey(Turn turn) {
+        for (Task task : tasks.stream().flatMap(first -> slotOf(first, view)).toList()) {
+            TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
+            boolean isHeard = task.nodeId().flatMap(view.nodes()::find).filter(host -> !host.isDown()).isPresent();
+            if (isHeard && task.isAssigned() && !task.isEnded() && task.desiredState() != TaskState.READY && task.status().state() != goal) {
+                TaskStatus status = TaskStatus.of(turn.now(), goal, "");
+                turn.put(task.seen(task.status().containerStatus().map(status::inContainer).orElse(status)));
+            }
+        }
+        for (Volume volume : view.volumesOn(node.id())) {
+            Optional<Volume.Run> backup = volume.backups().current();
+            if (backup.isPresent()) {
+                turn.put(volume.withBackups(volume.backups().ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
+            } else if (volume.runningRound().isPresent()) {
+                turn.put(volume.withStandby(volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, turn.now())));
+            } else {
+                volume.transfer()
+                        .filter(transfer -> !transfer.progress().isDone())
+                        .ifPresent(transfer -> turn.put(volume.withTransfer(transfer.withProgress(new Volume.Progress(0, 0, true)))));
+            }
+        }
+    }
+
+    /// Waits pass, but the time of day stands still, so that no schedule begins anything.
+    private void run(Consumer<Turn> news) {
+        var turn = new Turn(view, new Moment(begin.plus(elapsed), Jumps.NONE, elapsed), names, LIMITS);
+        turn.attendsOnly(services::contains);
+        news.accept(turn);
+        memory.agenda().advanceTo(turn.now());
+        Instant _ = TurnSteps.decide(turn, memory, secrets);
+        view = turn.view();
+    }
+}

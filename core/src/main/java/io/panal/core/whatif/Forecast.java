@@ -1,0 +1,45 @@
+package io.panal.core.whatif;
+
+import io.panal.core.manager.Projection;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Node;
+import io.panal.core.model.Problem.Subject;
+import io.panal.core.store.View;
+import io.panal.core.whatif.Consequence.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// What would happen if a node died, or were drained, now.
+///
+/// @param consequences the worst first
+public record Forecast(List<Consequence> consequences) {
+    public Forecast {
+        consequences = consequences.stream()
+                .sorted(Comparator.comparing(Consequence::severity).thenComparing(Consequence::kind).thenComparing(consequence -> consequence.object().name()))
+                .toList();
+    }
+
+    public static Forecast of(Node node, boolean isDrain, View view, Instant now) {
+        if (node.isDown()) {
+            return new Forecast(List.of(new Consequence(Kind.ALREADY_DOWN, Severity.NOTE, Subject.of(node), "it is down already, so nothing more happens")
+                    .withCure("`panal doctor` says what is missing now")));
+        }
+        boolean hasQuorum = isDrain || SwarmConsequences.hasQuorumWithout(node, view);
+        View after = view;
+        if (hasQuorum) {
+            after = isDrain ? Projection.ofDrain(node, view, now) : Projection.ofDeath(node, view, now);
+        }
+        var scenario = new Scenario(node, isDrain, hasQuorum, view, after, now);
+        List<Consequence> all = new ArrayList<>(SwarmConsequences.of(scenario));
+        all.addAll(ServiceConsequences.of(scenario));
+        all.addAll(VolumeConsequences.of(scenario));
+        return new Forecast(all);
+    }
+
+    /// Whether all that works now would work again with nobody's help.
+    public boolean survives() {
+        return consequences.stream().noneMatch(consequence -> consequence.severity() == Severity.CRITICAL);
+    }
+}

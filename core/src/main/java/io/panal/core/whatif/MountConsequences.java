@@ -1,0 +1,68 @@
+package io.panal.core.whatif;
+
+import io.panal.core.manager.Projection;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Label;
+import io.panal.core.model.Problem.Subject;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.volume.SystemPaths;
+import io.panal.core.whatif.Consequence.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What a task that moves finds of the data that no pinned volume keeps.
+final class MountConsequences {
+    private MountConsequences() {}
+
+    /// Viewers read these sentences too, so they name no path of the host and no option of a driver.
+    ///
+    /// @param task a task on the node
+    static List<Consequence> of(Service service, Task task, Scenario scenario) {
+        return scenario.before().revisionOf(task).spec().mounts().stream()
+                .filter(mount -> !mount.readOnly() && !mount.source().isEmpty())
+                .flatMap(mount -> of(mount, service, task, scenario).stream())
+                .toList();
+    }
+
+    private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
+        boolean needsFence = !scenario.isDrain() && service.spec().replicas() == 1 && !service.spec().isFenced();
+        String fence = "`docker service update --label-add %s=true %s`".formatted(Label.FENCE, service.spec().name());
+        Map<String, String> options = VolumeUse.driverOptions(mount);
+        if (mount.isBind()) {
+            // A fence says that the directory is shared, which only the node knows.
+            return SystemPaths.contain(mount.source()) || service.spec().settings().value(Label.FENCE) ? Optional.empty()
+                    : warning(Kind.DATA_LEFT, service, mount.target() + " binds a path of the node: unless the nodes share that, the new task finds it empty or missing",
+                            "keep the data in a named volume" + (needsFence ? "; if it is shared, run " + fence : ""));
+        }
+        if (!mount.type().equals("volume") || options.getOrDefault("type", "").equals("tmpfs")) {
+            return Optional.empty();
+        }
+        Optional<VolumeUse> use = VolumeUse.of(service, mount, task.origin().slot());
+        boolean isShared = use.isPresent() ? Projection.isShared(use.get(), scenario.before()) : isShared(mount, task);
+        if (isShared) {
+            return needsFence
+                    ? warning(Kind.UNFENCED, service, "if the node is only cut off, two tasks write to the shared volume " + mount.source(), "run " + fence)
+                    : Optional.empty();
+        }
+        if (use.filter(VolumeUse::isPinned).isPresent()) {
+            return Optional.empty();
+        }
+        return warning(Kind.DATA_LEFT, service, "volume %s is not pinned: the new task gets that of its own node, which is empty or has other data".formatted(mount.source()),
+                VolumeUse.allowsPinning(mount.volumeLabels())
+                        ? "if the data matters, give each task a pinned volume, with `{{.Task.Slot}}` in its name"
+                        : "if the data matters, remove the volume's label " + Label.VOLUME_PIN);
+    }
+
+    private static boolean isShared(ContainerSpec.Mount mount, Task task) {
+        Map<String, String> options = VolumeUse.driverOptions(mount);
+        return VolumeUse.boundPath(options).isPresent() ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData() : !options.isEmpty();
+    }
+
+    private static Optional<Consequence> warning(Kind kind, Service service, String effect, String cure) {
+        return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withCure(cure));
+    }
+}

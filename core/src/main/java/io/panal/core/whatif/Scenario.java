@@ -1,0 +1,39 @@
+package io.panal.core.whatif;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeWaits;
+import java.time.Instant;
+
+/// A swarm before and after one node has died or was drained.
+///
+/// @param after the same as `before` without a quorum, because nobody decides anything then
+record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View after, Instant now) {
+    /// Whether a task is on another node that is up.
+    boolean isElsewhere(Task task) {
+        return task.isAssigned() && task.nodeId().flatMap(before.nodes()::find).filter(this::isSurvivor).isPresent();
+    }
+
+    boolean isSurvivor(Node other) {
+        return !other.id().equals(node.id()) && !other.isDown();
+    }
+
+    /// Whether a task of `after` runs or starts in the end.
+    boolean acts(Task task) {
+        return task.isLive() && (isDrain ? task.isAssigned() : isElsewhere(task)) && (hasQuorum || !task.isLeased());
+    }
+
+    /// Whether a service that has tasks now is left without any. A job serves nobody.
+    boolean stops(Service service) {
+        return service.jobStatus().isEmpty()
+                && !before.loads().shares(service.id()).isEmpty()
+                && after.tasksOf(service.id()).stream().noneMatch(this::acts);
+    }
+
+    String hostname(Id<Node> id) {
+        return VolumeWaits.hostname(id, before);
+    }
+}

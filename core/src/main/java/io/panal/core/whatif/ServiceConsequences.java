@@ -1,0 +1,195 @@
+package io.panal.core.whatif;
+
+import io.panal.core.health.Problems;
+import io.panal.core.manager.Projection;
+import io.panal.core.manager.scheduler.DisruptionBudget;
+import io.panal.core.manager.scheduler.Members;
+import io.panal.core.manager.scheduler.NodeSuitability;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Problem.Subject;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.text.ImageNames;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.whatif.Consequence.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What becomes of one service's tasks on the node.
+final class ServiceConsequences {
+    private final Scenario scenario;
+    private final Service service;
+    private final List<Consequence> found = new ArrayList<>();
+
+    private ServiceConsequences(Scenario scenario, Service service) {
+        this.scenario = scenario;
+        this.service = service;
+    }
+
+    static List<Consequence> of(Scenario scenario) {
+        View view = scenario.before();
+        List<Consequence> all = new ArrayList<>();
+        byService(Projection.tasksOn(scenario.node(), view).stream())
+                .forEach((id, tasks) -> all.addAll(new ServiceConsequences(scenario, view.services().require(id)).follow(tasks)));
+        if (!scenario.hasQuorum()) {
+            byService(view.tasksFenced().stream().filter(task -> task.isLive() && task.isLeased() && scenario.isElsewhere(task)))
+                    .forEach((id, tasks) -> view.services().find(id).ifPresent(service -> all.add(
+                            new Consequence(Kind.TASKS_FENCED, Severity.CRITICAL, Subject.of(service), counted(tasks, "stop") + " on other nodes, because a fence needs a quorum").withTasks(tasks.size()))));
+        }
+        return all;
+    }
+
+    private static Map<Id<Service>, List<Task>> byService(Stream<Task> tasks) {
+        return tasks.collect(Collectors.groupingBy(Task::serviceId, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private static String counted(List<Task> tasks, String verb) {
+        return tasks.size() == 1 ? "1 task " + verb + "s" : tasks.size() + " tasks " + verb;
+    }
+
+    private List<Consequence> follow(List<Task> tasks) {
+        List<Task> moved = new ArrayList<>();
+        List<Task> waiting = new ArrayList<>();
+        List<Task> staying = new ArrayList<>();
+        List<Task> ended = new ArrayList<>();
+        for (Task task : tasks) {
+            Optional<Task> next = scenario.hasQuorum()
+                    ? Projection.slotOf(task, scenario.after()).filter(Task::isLive).max(Comparator.comparing(Task::isAssigned))
+                    : Optional.empty();
+            if (next.isEmpty()) {
+                ended.add(task);
+            } else if (!next.get().isAssigned()) {
+                waiting.add(next.get());
+            } else {
+                (scenario.isElsewhere(next.get()) ? moved : staying).add(next.get());
+            }
+        }
+        if (!moved.isEmpty()) {
+            found.add(moving(moved).withTasks(moved.size()));
+            found.addAll(MountConsequences.of(service, tasks.getFirst(), scenario));
+            image(moved.getFirst());
+        }
+        if (!waiting.isEmpty()) {
+            found.add(waiting(waiting).withTasks(waiting.size()));
+        }
+        if (!staying.isEmpty()) {
+            found.add(staying(staying).withTasks(staying.size()));
+        }
+        if (!ended.isEmpty()) {
+            found.add(ending(ended).withTasks(ended.size()));
+        }
+        service.spec().maxUnavailable().ifPresent(this::members);
+        return found;
+    }
+
+    private Consequence consequence(Kind kind, Severity severity, String effect) {
+        return new Consequence(kind, severity, Subject.of(service), effect);
+    }
+
+    /// @param otherwise the severity if the service keeps a task
+    private Consequence shortage(Kind kind, Severity otherwise, String effect) {
+        return scenario.stops(service) ? consequence(kind, Severity.CRITICAL, "the service stops; " + effect) : consequence(kind, otherwise, effect);
+    }
+
+    private Consequence moving(List<Task> successors) {
+        List<String> hosts = successors.stream().map(task -> scenario.hostname(task.nodeId().orElseThrow())).distinct().sorted().toList();
+        String effect = counted(successors, "move") + " to " + Problems.some(hosts);
+        if (!scenario.isDrain() && successors.getFirst().isLeased()) {
+            effect += " after the fence's %d s".formatted(Fences.LEASE.plus(Fences.MARGIN).toSeconds());
+        }
+        if (service.jobStatus().isPresent()) {
+            effect += "; the work begins anew";
+        } else if (scenario.before().loads().shares(service.id()).size() == 1 && (successors.size() == 1 || !scenario.isDrain() || service.spec().maxUnavailable().isEmpty())) {
+            effect += "; the service is away until then";
+        }
+        return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withTo(hosts);
+    }
+
+    private Consequence waiting(List<Task> successors) {
+        View after = scenario.after();
+        List<String> volumes = successors.stream()
+                .flatMap(task -> VolumeClaims.of(task, after).stream())
+                .filter(volume -> volume.isOwnedBy(scenario.node().id()))
+                .map(Volume::name).distinct().toList();
+        String effect = counted(successors, "wait");
+        Task first = successors.getFirst();
+        if (!volumes.isEmpty()) {
+            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.some(volumes));
+        }
+        if (NodeSuitability.isBoundToDisk(first, after)) {
+            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for a volume that binds a directory on the node's disk")
+                    .withCure("keep the data in a volume without driver_opts, which can move and have the label `%s=60s`".formatted(Label.VOLUME_STANDBY));
+        }
+        return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + ": " + first.status().err())
+                .withCure(first.status().is(TaskStatus.Reason.NO_SUITABLE_NODE) ? NodeSuitability.cure(first, after) : "");
+    }
+
+    private Consequence staying(List<Task> tasks) {
+        return DisruptionBudget.at(Instant.MAX, service, scenario.after()).obstacle(tasks.getFirst())
+                .filter(absence -> !absence.isPassing())
+                .map(absence -> consequence(Kind.TASKS_STAY, Severity.WARNING, counted(tasks, "stay") + ", because the disruption budget waits for " + absence.phrase())
+                        .withCure("leave the node running, and bring that task back"))
+                .orElseGet(() -> consequence(Kind.TASKS_STAY, Severity.NOTE, counted(tasks, "stay") + " until the other members are ready"));
+    }
+
+    private Consequence ending(List<Task> tasks) {
+        String effect = counted(tasks, "end");
+        if (tasks.getFirst().isGlobal()) {
+            return shortage(Kind.TASKS_END, Severity.NOTE, effect + ", because global tasks do not move")
+                    .withCure(scenario.stops(service) ? "let it run on a second node: add one, or change its constraints" : "");
+        }
+        return scenario.hasQuorum()
+                ? shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and the restart policy starts no other")
+                        .withCure("if it may run again: `docker service update --restart-condition on-failure %s`".formatted(service.spec().name()))
+                : shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and no leader starts another");
+    }
+
+    /// A drain keeps the budget, and a death does not ask.
+    private void members(int budget) {
+        if (scenario.isDrain()) {
+            return;
+        }
+        Collection<Task> members = Members.of(service, scenario.before()).values();
+        long missing = members.stream().filter(task -> !(task.status().isReady() && scenario.acts(task))).count();
+        if (missing <= budget) {
+            return;
+        }
+        long lasting = members.size() - Members.of(service, scenario.after()).values().stream().filter(scenario::acts).count();
+        boolean isFatal = lasting > budget && 2 * lasting >= members.size();
+        String effect = "%d of its %d members are missing at once, and it can spare %d%s".formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
+        boolean isCrowded = scenario.before().loads().share(service.id(), scenario.node().id()) > budget;
+        found.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
+                .withCure((isCrowded ? "give each member a node of its own: `panal node rebalance %s`" : "bring the other members back: `panal service why %s`").formatted(service.spec().name())));
+    }
+
+    /// The state knows of a node's images only by the tasks that it has run.
+    private void image(Task successor) {
+        if (!SwarmConsequences.losesRegistry(scenario)) {
+            return;
+        }
+        View view = scenario.before();
+        String image = scenario.after().revisionOf(successor).spec().image();
+        if (ImageNames.domain(image).matches("(127\\.0\\.0\\.1|localhost):" + Cluster.ClusterSpec.REGISTRY_PORT)
+                && view.revisions().all().stream()
+                        .filter(revision -> revision.spec().image().equals(image))
+                        .flatMap(revision -> view.tasksFrom(revision.id()).stream())
+                        .noneMatch(task -> scenario.isElsewhere(task) && task.pace().runningSince().isPresent())) {
+            found.add(consequence(Kind.IMAGE_LOST, service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL, "its image is in the registry on this node, and no other node is known to have it")
+                    .withCure("run a second replica, or push the image to a registry outside the swarm"));
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.core.whatif;
+
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Label;
+import io.panal.core.model.Problem.Subject;
+import io.panal.core.model.Service;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeSettings;
+import io.panal.core.text.Durations;
+import io.panal.core.volume.Repositories;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.whatif.Consequence.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What becomes of one pinned volume, and how old its data is then.
+record VolumeConsequences(Scenario scenario, Volume volume) {
+    static List<Consequence> of(Scenario scenario) {
+        return scenario.before().volumesOn(scenario.node().id()).stream()
+                .filter(volume -> volume.condition().state() != Volume.State.REMOVING)
+                .flatMap(volume -> new VolumeConsequences(scenario, volume).find().stream())
+                .toList();
+    }
+
+    private Optional<Consequence> find() {
+        Volume next = scenario.after().volumes().find(volume.id()).orElse(volume);
+        if (!volume.isOwnedBy(scenario.node().id())) {
+            return volume.standby().filter(standby -> standby.node().equals(scenario.node().id())).map(_ -> consequence(Kind.STANDBY_LOST, Severity.NOTE, "its standby is on this node, so it has none to take over until a new one is whole"));
+        }
+        Optional<String> heir = next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
+        if (scenario.isDrain()) {
+            return Optional.of(drained(next, heir));
+        }
+        return Optional.of(StandbyGroup.of(volume, scenario.before()).filter(group -> group.copy().isPresent())
+                .map(group -> withStandby(group, heir))
+                .orElseGet(this::withoutStandby));
+    }
+
+    private Consequence consequence(Kind kind, Severity severity, String effect) {
+        return new Consequence(kind, severity, new Subject("volume", volume.id().value(), volume.name()), effect);
+    }
+
+    /// It is as bad as what becomes of its services.
+    private Consequence waiting(String effect) {
+        List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
+        Severity ifUsed = users.stream().anyMatch(scenario::stops) ? Severity.CRITICAL : Severity.WARNING;
+        return consequence(Kind.VOLUME_WAITS, users.isEmpty() ? Severity.NOTE : ifUsed, effect + (users.isEmpty() ? "; no service needs it" : ""));
+    }
+
+    private Consequence drained(Volume next, Optional<String> heir) {
+        Optional<String> target = heir.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
+        if (target.isPresent()) {
+            return consequence(Kind.VOLUME_MOVES, Severity.NOTE, "it moves to %s with all its data%s".formatted(target.get(), heir.isEmpty() ? ", when its task may stop" : "")).withTo(List.of(target.get()));
+        }
+        String move = "`panal volume move %s NODE`".formatted(volume.name());
+        return VolumeSettings.of(volume).movesAtDrain()
+                ? waiting("it stays on the node with its data, because the drain cannot move it").withCure(move + " moves it, or says why not")
+                : waiting("it stays on the node with its data").withCure("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
+    }
+
+    private Consequence withStandby(StandbyGroup group, Optional<String> heir) {
+        Duration age = age(group.copy().orElseThrow().at());
+        String standby = "its standby on " + scenario.hostname(group.standby().orElseThrow().node());
+        if (heir.isPresent()) {
+            return consequence(Kind.VOLUME_MOVES, Severity.NOTE, "%s takes over by itself, and the changes of the last %s are lost".formatted(standby, shown(age)))
+                    .withTo(List.of(heir.get())).withDataAge(age);
+        }
+        Optional<String> obstacle = scenario.hasQuorum() ? Takeovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
+        String command = "run `panal volume takeover %s`".formatted(volume.name());
+        String effect = "%s is %s old, ".formatted(standby, shown(age));
+        if (obstacle.isPresent()) {
+            return waiting(effect + "but cannot take over: " + obstacle.get()).withDataAge(age).withCure("remove that cause; afterwards, " + command);
+        }
+        if (!group.isAutomatic()) {
+            return waiting(effect + "and waits for a command").withDataAge(age)
+                    .withCure("afterwards, %s; with the label `%s=auto` the leader does that".formatted(command, Label.VOLUME_TAKEOVER));
+        }
+        String reason = Takeovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE).plus(Fences.MARGIN)).orElse("no task waits for it");
+        return waiting(effect + "and does not take over by itself: " + reason).withDataAge(age).withCure("afterwards, " + command);
+    }
+
+    private Consequence withoutStandby() {
+        VolumeSettings settings = VolumeSettings.of(volume);
+        String standby = settings.standbyInterval().isPresent()
+                ? "its standby has no whole copy yet: see `panal volume ls`"
+                : "give it a standby with the label `%s=60s`".formatted(Label.VOLUME_STANDBY);
+        Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
+        if (age.isEmpty()) {
+            return waiting("it has no copy, so its data is lost unless the node returns")
+                    .withCure(standby + (settings.repository().isEmpty() ? "; back it up with the label `%s`".formatted(Label.BACKUP_TO) : "; run `panal volume backup %s`".formatted(volume.name())));
+        }
+        boolean isOnNode = scenario.before().repositoryNamed(settings.repository(), volume.labels()).filter(Repositories::isDirectory).isPresent();
+        return waiting("its last backup is %s old%s".formatted(shown(age.get()), isOnNode ? ", and is lost too unless other nodes share its directory" : ""))
+                .withDataAge(age.get())
+                .withCure("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
+    }
+
+    /// The leader's clock may be ahead of this manager's.
+    private Duration age(Instant stamp) {
+        return stamp.isAfter(scenario.now()) ? Duration.ZERO : Duration.between(stamp, scenario.now());
+    }
+
+    private static String shown(Duration age) {
+        return age.toMinutes() < 2 ? age.toSeconds() + " s" : Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT);
+    }
+}

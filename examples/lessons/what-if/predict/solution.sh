@@ -1,0 +1,2 @@
+#!/bin/bash
+panal node what-if worker2 | tee ~/forecast

@@ -1,0 +1,207 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Response;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.whatif.Consequence.Kind;
+import java.util.EnumSet;
+
+/// Asks about a node of a random swarm, kills or drains it, and compares the forecast with the containers that run.
+class WhatIfSeedsTest {
+    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    @Test
+    @Timeout(3600)
+    void whatWasSaidHappens() {
+        String[] range = System.getProperty("panal.seeds", "1-300").split("-");
+        long first = Long.parseLong(range[0]);
+        long last = Long.parseLong(range[1]);
+        var failures = new ConcurrentLinkedQueue<String>();
+        Set<Kind> ofDeaths = ConcurrentHashMap.newKeySet();
+        LongStream.rangeClosed(first, last).parallel().forEach(seed -> {
+            try {
+                var trial = new Trial(seed);
+                Forecast forecast = trial.ask();
+                trial.check(forecast);
+                if (!trial.isDrain) {
+                    forecast.consequences().forEach(consequence -> ofDeaths.add(consequence.kind()));
+                }
+            } catch (RuntimeException | AssertionError broken) {
+                failures.add("seed %d: %s".formatted(seed, broken));
+            }
+        });
+        assertThat(failures).isEmpty();
+        if (last - first >= 299) {
+            assertThat(ofDeaths).contains(Kind.QUORUM_LOST, Kind.TASKS_MOVE, Kind.TASKS_WAIT, Kind.TASKS_END, Kind.TASKS_FENCED, Kind.MEMBERS_LOST, Kind.VOLUME_MOVES, Kind.VOLUME_WAITS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"QUORUM_LOST", "TASKS_MOVE", "TASKS_WAIT", "TASKS_END", "TASKS_FENCED", "VOLUME_MOVES", "VOLUME_WAITS"})
+    void aForecastThatHidesSomethingFails(Kind hidden) {
+        Trial trial = LongStream.rangeClosed(1, 300).mapToObj(Trial::new)
+                .filter(candidate -> candidate.ask().consequences().stream().anyMatch(said -> said.kind() == hidden))
+                .findFirst().orElseThrow();
+        var lie = new Forecast(trial.ask().consequences().stream().filter(said -> said.kind() != hidden).toList());
+        assertThatThrownBy(() -> trial.check(lie)).isInstanceOf(AssertionError.class);
+    }
+
+    private static final class Trial {
+        private final SplittableRandom chance;
+        private final SimulatedSwarm swarm;
+        private final VolumeUser user;
+        private final SimulatedMachine victim;
+        private final boolean isDrain;
+
+        Trial(long seed) {
+            chance = new SplittableRandom(seed);
+            isDrain = seed % 5 == 0;
+            int managers = any(1, 2, 3, 3, 3, 3);
+            swarm = SimulatedSwarm.of(new World(seed), managers, chance.nextInt(2) + (managers == 1 ? 1 : 0));
+            user = new VolumeUser(swarm);
+            for (int count = chance.nextInt(2, 5); count > 0; count--) {
+                // Some are refused, such as a take-over with two managers.
+                Response _ = swarm.await(swarm.managers().getFirst(), user.deploy(spec("s" + count)));
+            }
+            pass(8);
+            switch (chance.nextInt(8)) {
+                case 0 -> submit(user.set(anyMachine(), Node.Availability.PAUSE));
+                case 1 -> {
+                    if (managers == 3) {
+                        swarm.crash(anyMachine());
+                        pass(70);
+                    }
+                }
+                default -> {}
+            }
+            victim = anyMachine();
+        }
+
+        @SafeVarargs
+        private <T> T any(T... all) {
+            return all[chance.nextInt(all.length)];
+        }
+
+        private SimulatedMachine anyMachine() {
+            List<SimulatedMachine> up = swarm.machines().stream().filter(SimulatedMachine::isUp).toList();
+            return up.get(chance.nextInt(up.size()));
+        }
+
+        private void pass(int seconds) {
+            swarm.world().advance(Duration.ofSeconds(seconds));
+        }
+
+        private void submit(Command command) {
+            assertThat(swarm.await(swarm.log().leader().orElseThrow(), command)).isInstanceOf(Response.Done.class);
+        }
+
+        private ServiceSpec spec(String name) {
+            String standby = ",io.panal.volume.standby=120s";
+            String auto = standby + ",io.panal.volume.takeover=auto";
+            boolean hasVolume = chance.nextInt(5) < 2;
+            String[] mounts = {name + "-{{.Task.Slot}}" + any("", standby, auto, auto) + any("", ",io.panal.volume.move=drain")};
+            var tree = (ObjectNode) Codec.JSON.tree(VolumeUser.spec(name, "app", any(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
+            tree.remove("EndpointSpec");
+            for (int traits = chance.nextInt(3); traits > 0; traits--) {
+                addTrait(tree);
+            }
+            switch (hasVolume ? -1 : chance.nextInt(8)) {
+                case 0 -> tree.putObject("Mode").putObject("Global");
+                case 1 -> tree.putObject("Mode").putObject("GlobalJob");
+                case 2 -> tree.putObject("Mode").putObject("ReplicatedJob").put("MaxConcurrent", 2);
+                default -> {}
+            }
+            tree.remove("UpdateConfig");
+            return Codec.JSON.bind(tree, ServiceSpec.class);
+        }
+
+        private void addTrait(ObjectNode spec) {
+            ObjectNode task = spec.withObjectProperty("TaskTemplate");
+            switch (chance.nextInt(8)) {
+                case 0, 1 -> task.putObject("Resources").putObject("Reservations").put("MemoryBytes", any(3L, 5L) << 30);
+                case 2 -> task.withObjectProperty("Placement").putArray("Constraints").add("node.hostname" + any("==", "!=") + anyMachine().name());
+                case 3 -> task.withObjectProperty("Placement").put("MaxReplicas", 1);
+                case 4 -> spec.putObject("EndpointSpec").putArray("Ports").addObject().put("TargetPort", 80).put("PublishedPort", 80).put("PublishMode", "host");
+                case 5 -> task.putObject("RestartPolicy").put("Condition", "none");
+                case 6 -> spec.withObjectProperty("Labels").put("io.panal.fence", "true");
+                default -> spec.withObjectProperty("Labels").put("io.panal.max-unavailable", "1");
+            }
+        }
+
+        Forecast ask() {
+            return Forecast.of(swarm.view().nodes().require(victim.id()), isDrain, swarm.view(), swarm.world().now());
+        }
+
+        void check(Forecast forecast) {
+            View before = swarm.view();
+            Instant askedAt = swarm.world().now();
+            List<Task> ran = running();
+            if (isDrain) {
+                submit(user.set(victim, Node.Availability.DRAIN));
+            } else {
+                swarm.crash(victim);
+            }
+            pass(55);
+            assertThat(swarm.log().leader().isEmpty()).as("no leader; %s", forecast).isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
+            for (Service service : before.services().all()) {
+                checkTasks(service, forecast, ran.stream().filter(task -> task.serviceId().equals(service.id())).toList());
+            }
+            before.volumes().all().stream().filter(volume -> volume.isOwnedBy(victim.id())).forEach(volume -> checkVolume(volume.name(), forecast, askedAt));
+        }
+
+        private void checkTasks(Service service, Forecast forecast, List<Task> ran) {
+            String name = service.spec().name();
+            List<Task> runs = running().stream().filter(task -> task.serviceId().equals(service.id())).toList();
+            Map<Kind, Integer> happened = new TreeMap<>();
+            Set<String> hosts = new TreeSet<>();
+            for (Task task : ran) {
+                Optional<Task> next = runs.stream().filter(other -> isSameSlot(task, other)).findFirst();
+                if (task.nodeId().equals(Optional.of(victim.id()))) {
+                    happened.merge(fate(task, next), 1, Integer::sum);
+                    next.flatMap(Task::nodeId).filter(node -> !node.equals(victim.id())).ifPresent(node -> hosts.add(swarm.view().nodes().require(node).hostname()));
+                } else if (next.isEmpty()) {
+                    happened.merge(Kind.TASKS_FENCED, 1, Integer::sum);
+                }
+            }
+            List<Consequence> told = forecast.consequences().stream().filter(said -> said.object().name().equals(name) && said.tasks() > 0).toList();
+            assertThat(happened).as("%s: %s", name, told).isEqualTo(told.stream().collect(Collectors.toMap(Consequence::kind, Consequence::tasks)));
+            assertThat(hosts).as("%s: %s", name, told).containsExactlyElementsOf(said(forecast, name, Kind.TASKS_MOVE).map(Consequence::to).orElse(List.of()));
+            boolean hasStopped = happened.containsKey(Kind.TASKS_FENCED) || (service.jobStatus().isEmpty() && !ran.isEmpty() && runs.isEmpty());
+            assertThat(hasStopped).as("%s has stopped: %s", name, told).isEqualTo(told.stream().anyMatch(said -> said.severity() == Severity.CRITICAL));
+        }
+
+        private Kind fate(Task task, Optional<Task> next) {
+            if (next.isPresent()) {
+                return next.get().nodeId().equals(task.nodeId()) ? Kind.TASKS_STAY : Kind.TASKS_MOVE;
+            }
+            return swarm.view().tasksOf(task.serviceId()).stream().anyMatch(other -> isSameSlot(task, other) && other.isLive() && !other.isAssigned()) ? Kind.TASKS_WAIT : Kind.TASKS_END;
+        }
+
+        private void checkVolume(String name, Forecast forecast, Instant askedAt) {
+            Volume volume = user.volume(name);
+            boolean hasStayed = volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
+            Optional<Consequence> told = said(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
+            assertThat(told).as("%s has stayed: %s; %s", name, hasStayed, forecast).isPresent();
+            if (!hasStayed && !isDrain) {
+                assertThat(told.get().to()).containsExactly(volume.home().hostname());
+                // A round may end while the node dies.
+                assertThat(Duration.between(volume.standbys().takeover().orElseThrow().copiedAt(), askedAt).toSeconds())
+                        .isLessThanOrEqualTo(told.get().dataAgeSeconds().orElseThrow());
+            }
+        }
+
+        private static boolean isSameSlot(Task one, Task other) {
+            return one.isGlobal() ? one.nodeId().equals(other.nodeId()) : one.origin().slot() == other.origin().slot();
+        }
+
+        private static Optional<Consequence> said(Forecast forecast, String name, Kind kind) {
+            return forecast.consequences().stream().filter(said -> said.kind() == kind && said.object().name().equals(name)).findFirst();
+        }
+
+        private List<Task> running() {
+            return swarm.running().stream().map(swarm.view().tasks()::require).toList();
+        }
+    }
+}

@@ -1,0 +1,41 @@
+// What the death or the drain of a node would do, as `panal node what-if` says it.
+import { useAnswer } from '../dashboard/answers.js';
+import { Answered, Section } from '../dashboard/Page.js';
+import { html } from '../parts/html.js';
+import { sentence } from '../parts/sentence.js';
+import { say } from '../words.js';
+
+/** @typedef {{ Severity: 'critical' | 'warning' | 'note', Object: { Name: string }, Effect: string, Cure: string }} Consequence */
+/** @typedef {{ Survives?: boolean, Partial?: boolean, Consequences?: Consequence[] }} Forecast empty from Docker */
+
+/** Each answer costs a manager a run of its scheduler, so the page does not ask at each change. */
+const EVERY_MS = 10000;
+const SHOWN = 20;
+const MARKS = { critical: 'bad', warning: 'warn', note: 'good' };
+
+/** @param {Forecast} forecast */
+const listOf = ({ Consequences: all = [] }) =>
+    all.length > 0 &&
+    html`<ul class="consequences card">
+        ${all.slice(0, SHOWN).map(
+            (one) => html`<li>
+                <p class="row"><b>${one.Object.Name || 'Swarm'}</b><span class=${'mark ' + MARKS[one.Severity]}>${say('picture.whatIf.' + one.Severity)}</span></p>
+                ${sentence(one.Effect)} ${one.Cure && html`<div class="soft">${sentence(one.Cure)}</div>`}
+            </li>`,
+        )}
+        ${all.length > SHOWN && html`<li class="soft">${say('picture.whatIf.more', { count: all.length - SHOWN })}</li>`}
+    </ul>`;
+
+/** A section of a node's page. @param {{ scope: string, node: ClusterNode }} given */
+export function IfItDies({ scope, node }) {
+    const answer = useAnswer(`${scope}/nodes/${node.id}/what-if`, [node.availability, node.role], EVERY_MS);
+    if (answer.value ? !answer.value.Consequences : !answer.failure) return null;
+    /** @param {Forecast} forecast */
+    const shown = (forecast) => html`<p>${say(forecast.Survives ? 'picture.whatIf.survives' : 'picture.whatIf.fails')} ${forecast.Partial && say('picture.whatIf.partial')}</p>${listOf(forecast)}`;
+    return html`<${Section} title=${say('picture.whatIf.title')}><${Answered} answer=${answer}>${shown}<//><//>`;
+}
+
+/** For the question before a drain. @param {{ scope: string, id: string }} given */
+export function IfDrained({ scope, id }) {
+    return html`<${Answered} answer=${useAnswer(`${scope}/nodes/${id}/what-if?drain=1`)}>${listOf}<//>`;
+}
