@@ -112,6 +112,7 @@ nav:
           - reference/packages.md
           - reference/joining.md
           - reference/nodes.md
+          - reference/what-if.md
           - reference/firewalls.md
           - reference/alerts.md
           - reference/dashboard.md

@@ -133,11 +133,13 @@ class AddressIT {
         panal("service create -q --name everywhere --mode global -p 8081:80 " + swarm.image())
                 .must();
         String first = holder();
+        assertThat(panal("node what-if " + first).out()).contains(address + ": it moves to " + other(first));
         failsNoRequest(() -> {
             panal("node update --availability drain " + first).must();
             awaitServedBy(other(first));
             awaitNothingLeft(first, address);
             awaitProblem("a single candidate", "--availability active");
+            assertThat(panal("node what-if " + other(first)).out()).contains(address + ": no other node can hold it");
             panal("node update --availability active " + first).must();
             awaitTwoCandidates();
             assertThat(holder()).isEqualTo(other(first));

@@ -1,0 +1,82 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.whatif.Consequence.Kind;
+
+/// Forecasts about what the transcript `what-if.txt` and the random swarms do not have.
+class WhatIfTest {
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 1);
+    private final VolumeUser user = new VolumeUser(swarm);
+
+    /// Asks about the node of the first task of `db`.
+    private Forecast ask(boolean isDrain, Change... changes) {
+        View view = swarm.view().after(new Batch(swarm.world().now(), List.of(changes)));
+        return Forecast.of(view.nodes().require(home()), isDrain, view, swarm.world().now());
+    }
+
+    private Id<Node> home() {
+        return user.live("db").getFirst().nodeId().orElseThrow();
+    }
+
+    private static Consequence only(Kind kind, Forecast forecast) {
+        return assertThat(forecast.consequences()).filteredOn(said -> said.kind() == kind).singleElement().actual();
+    }
+
+    @Test
+    void withoutAStandbyTheDataIsAsOldAsTheLastBackup() {
+        user.createRepository();
+        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.backup.to=s3")));
+        assertThat(only(Kind.VOLUME_WAITS, ask(false)).dataAgeSeconds()).isEmpty();
+        user.ask(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
+        swarm.world().advance(Duration.ofMinutes(3));
+        Consequence said = only(Kind.VOLUME_WAITS, ask(false));
+        assertThat(said.effect()).isEqualTo("its last backup is 3 minutes old");
+        assertThat(said.cure()).contains("panal volume restore rows", "io.panal.volume.standby");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"manual, VOLUME_WAITS, waits for a command", "auto, VOLUME_MOVES, takes over by itself"})
+    void onlyAStandbyThatTakesOverByItselfSurvives(String takeover, Kind kind, String words) {
+        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
+        assertThat(only(kind, ask(false)).effect()).contains(words);
+        assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow()).isBetween(15L, 30L);
+        assertThat(ask(false).survives()).isEqualTo(takeover.equals("auto"));
+        assertThat(ask(true).survives()).as("a drain uses no standby").isFalse();
+    }
+
+    @Test
+    void aVolumeThatTheLeaderHasNotPinnedIsShared() {
+        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows")));
+        Forecast forecast = ask(false, new Change.Delete("volume", user.volume("rows").id().value()));
+        assertThat(forecast.survives()).isTrue();
+        assertThat(only(Kind.UNFENCED, forecast).cure()).contains("io.panal.fence=true db");
+    }
+
+    @Test
+    void anImageIsLostWithTheRegistryUnlessAnotherNodeHasRunIt() {
+        user.ask(user.deploy(VolumeUser.spec("db", "127.0.0.1:5000/db", 1, "")));
+        assertThat(ask(false).survives()).isTrue();
+        var cluster = (ObjectNode) Codec.JSON.tree(swarm.view().cluster().orElseThrow());
+        cluster.withObjectProperty("Spec").putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, home().value());
+        var registry = new Change.Put(Codec.JSON.bind(cluster, Cluster.class));
+        assertThat(ask(false, registry).consequences()).extracting(Consequence::kind).startsWith(Kind.IMAGE_LOST, Kind.REGISTRY_LOST);
+        assertThat(ask(true, registry).survives()).isTrue();
+        user.ask(user.deploy(VolumeUser.spec("other", "127.0.0.1:5000/db", 1, "")));
+        assertThat(ask(false, registry).survives()).isTrue();
+    }
+
+    @Test
+    void aDrainWaitsForAMissingMemberAndADeathDoesNot() {
+        user.ask(user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
+        assertThat(ask(false).survives()).isTrue();
+        user.ask(user.set(user.ownerOf("rows-2"), Node.Availability.DRAIN));
+        assertThat(only(Kind.TASKS_STAY, ask(true)).effect()).contains("waits for db.2");
+        assertThat(ask(true).survives()).isTrue();
+        assertThat(only(Kind.MEMBERS_LOST, ask(false)).effect()).contains("2 of its 3 members");
+        assertThat(ask(false).survives()).isFalse();
+    }
+}
