@@ -108,7 +108,7 @@ public final class Projection {
         List<Task> leased = view.tasksOn(node.id()).stream().filter(task -> task.isLeased() && !task.isEnded()).toList();
         if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
             elapsed = Fences.LEASE.plus(Fences.MARGIN);
-            run(turn -> leased.forEach(task -> LeaseGrants.lapse(task, turn)));
+            run(turn -> leased.forEach(task -> LeaseGrants.lapse(task, view, turn)));
         }
         return view;
     }

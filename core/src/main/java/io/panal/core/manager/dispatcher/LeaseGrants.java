@@ -109,12 +109,17 @@ public final class LeaseGrants {
                 checkAt = end.isBefore(checkAt) ? end : checkAt;
                 continue;
             }
+            lapse(task, view, turn);
+        }
+    }
+
+    /// Ends a task whose lease has certainly ended.
+    public static void lapse(Task task, View view, Turn turn) {
             TaskStatus lapsed = Fences.lapsed(turn.now());
             TaskStatus last = task.status().containerStatus().map(lapsed::inContainer).orElse(lapsed);
             turn.put(task.seen(Inbox.failedIfFinal(last, task, view)));
             // The steps of its volumes follow changes of the node.
             task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
-        }
     }
 
     /// Whether the turn must propose its batch even if that is empty.
