@@ -1,5 +1,18 @@
 package io.panal.simulator;
 
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
 
 /// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own time, so
 /// that either machine can fail in between.

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// A machine's pinned volumes, whose content is a number of rows. [Custody] decides what happens to them, as in the
 /// daemon. They survive a power loss; the work on them does not survive the daemon.

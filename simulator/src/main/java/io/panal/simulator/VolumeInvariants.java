@@ -2,6 +2,8 @@ package io.panal.simulator;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;

@@ -3,9 +3,14 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

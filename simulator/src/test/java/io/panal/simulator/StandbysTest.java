@@ -8,6 +8,8 @@ import io.panal.core.model.Problem;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

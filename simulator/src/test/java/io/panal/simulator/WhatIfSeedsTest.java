@@ -3,11 +3,38 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
 import io.panal.core.whatif.Consequence.Kind;
+import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Forecast;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Asks about a node of a random swarm, kills or drains it, and compares the forecast with the containers that run.
 class WhatIfSeedsTest {

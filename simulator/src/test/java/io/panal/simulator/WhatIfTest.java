@@ -2,10 +2,24 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
+import io.panal.core.store.View;
 import io.panal.core.whatif.Consequence.Kind;
+import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Forecast;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Forecasts about what the transcript `what-if.txt` and the random swarms do not have.
 class WhatIfTest {

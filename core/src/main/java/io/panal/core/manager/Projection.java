@@ -1,7 +1,9 @@
 package io.panal.core.manager;
 
 import io.panal.core.Jumps;
+import io.panal.core.fence.Fences;
 import io.panal.core.manager.dispatcher.Dispatcher;
+import io.panal.core.manager.dispatcher.LeaseGrants;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Verdicts;

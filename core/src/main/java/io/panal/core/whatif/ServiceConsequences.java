@@ -1,5 +1,6 @@
 package io.panal.core.whatif;
 
+import io.panal.core.fence.Fences;
 import io.panal.core.health.Problems;
 import io.panal.core.manager.Projection;
 import io.panal.core.manager.scheduler.DisruptionBudget;

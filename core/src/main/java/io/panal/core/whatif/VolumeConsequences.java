@@ -1,5 +1,7 @@
 package io.panal.core.whatif;
 
+import io.panal.core.fence.Fences;
+import io.panal.core.manager.volumes.Takeovers;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.Label;
 import io.panal.core.model.Problem.Subject;
@@ -8,6 +10,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.text.Durations;
 import io.panal.core.volume.Repositories;
+import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.whatif.Consequence.Kind;
 import java.time.Duration;

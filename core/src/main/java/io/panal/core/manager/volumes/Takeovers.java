@@ -1,11 +1,13 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import io.panal.core.text.Durations;
@@ -13,6 +15,7 @@ import io.panal.core.volume.StandbyGroup;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
