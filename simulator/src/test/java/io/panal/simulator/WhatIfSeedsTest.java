@@ -175,7 +175,7 @@ class WhatIfSeedsTest {
             if (isDrain && swarm.view().volumes().all().stream().flatMap(volume -> volume.transfers().last().stream()).anyMatch(last -> last.isFailed() && !last.result().isEmpty())) {
                 return;
             }
-            assertThat(swarm.log().leader().isEmpty()).as("no leader; %s", forecast).isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
+            assertThat(swarm.log().leader().filter(leader -> leader.machine().isUp() && leader.isLeading()).isEmpty()).as("no leader; %s", forecast).isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
             for (Service service : before.services().all()) {
                 checkTasks(service, forecast, ran.stream().filter(task -> task.serviceId().equals(service.id())).toList());
             }

@@ -6,6 +6,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.Batch;
@@ -86,7 +87,7 @@ class WhatIfTest {
     @Test
     void aDrainWaitsForAMissingMemberAndADeathDoesNot() {
         user.ask(user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
-        assertThat(ask(false).survives()).isTrue();
+        assertThat(ask(false).consequences()).extracting(Consequence::severity).containsOnly(Condition.Severity.NOTE);
         user.ask(user.set(user.ownerOf("rows-2"), Node.Availability.DRAIN));
         assertThat(only(Kind.TASKS_STAY, ask(true)).effect()).contains("waits for db.2");
         assertThat(ask(true).survives()).isTrue();

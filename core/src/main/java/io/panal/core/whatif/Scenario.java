@@ -33,6 +33,12 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
                 && after.tasksOf(service.id()).stream().noneMatch(this::acts);
     }
 
+    /// Whether a service says by its budget that it replicates itself, and keeps a member. The loss of too many is
+    /// a consequence of its own.
+    boolean keepsMembers(Service service) {
+        return service.spec().maxUnavailable().isPresent() && service.spec().replicas() != 1 && !stops(service);
+    }
+
     String hostname(Id<Node> id) {
         return VolumeWaits.hostname(id, before);
     }

@@ -128,6 +128,9 @@ final class ServiceConsequences {
                 .map(Volume::name).distinct().toList();
         String effect = counted(successors, "wait");
         Task first = successors.getFirst();
+        if (scenario.keepsMembers(service)) {
+            return consequence(Kind.TASKS_WAIT, Severity.NOTE, effect + " for the node to return");
+        }
         if (!volumes.isEmpty()) {
             return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.some(volumes));
         }

@@ -34,6 +34,10 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
             return volume.standby().filter(standby -> standby.node().equals(scenario.node().id())).map(_ -> consequence(Kind.STANDBY_LOST, Severity.NOTE, "its standby is on this node, so it has none to take over until a new one is whole"));
         }
         Optional<String> heir = next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
+        List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
+        if (heir.isEmpty() && next.transfer().isEmpty() && volume.standby().isEmpty() && !users.isEmpty() && users.stream().allMatch(scenario::keepsMembers)) {
+            return Optional.of(consequence(Kind.VOLUME_WAITS, Severity.NOTE, "it stays on the node; the other members of its service have their own"));
+        }
         if (scenario.isDrain()) {
             return Optional.of(drained(next, heir));
         }
