@@ -104,6 +104,10 @@ class WhatIfSeedsTest {
                 default -> {}
             }
             victim = anyMachine();
+            // A first copy that ends while its source dies would be better than any forecast can promise.
+            for (int second = 0; !isDrain && second < 30 && swarm.view().volumesOn(victim.id()).stream().anyMatch(volume -> volume.runningRound().isPresent()); second++) {
+                pass(1);
+            }
         }
 
         @SafeVarargs
@@ -217,9 +221,8 @@ class WhatIfSeedsTest {
             assertThat(told).as("%s has stayed: %s; %s", name, hasStayed, forecast).isPresent();
             if (!hasStayed && !isDrain) {
                 assertThat(told.get().to()).containsExactly(volume.home().hostname());
-                // A round may end while the node dies.
                 assertThat(Duration.between(volume.standbys().takeover().orElseThrow().copiedAt(), askedAt).toSeconds())
-                        .isLessThanOrEqualTo(told.get().dataAgeSeconds().orElseThrow());
+                        .isEqualTo(told.get().dataAgeSeconds().orElseThrow());
             }
         }
 

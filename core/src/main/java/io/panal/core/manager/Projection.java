@@ -118,9 +118,7 @@ public final class Projection {
     private View drained() {
         Node.NodeSpec spec = node.spec();
         run(turn -> turn.put(node.respecified(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
-        Duration pause = services.stream()
-                .map(view.services()::require)
-                .filter(service -> service.spec().maxUnavailable().isPresent())
+        Duration pause = withBudget()
                 .map(DisruptionBudget::monitor)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO)
@@ -134,6 +132,10 @@ public final class Projection {
         return view;
     }
 
+    private Stream<Service> withBudget() {
+        return services.stream().map(view.services()::require).filter(service -> service.spec().maxUnavailable().isPresent());
+    }
+
     private void obey(Turn turn) {
         for (Task task : tasks.stream().flatMap(first -> slotOf(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
@@ -143,7 +145,10 @@ public final class Projection {
                 turn.put(task.seen(task.status().containerStatus().map(status::inContainer).orElse(status)));
             }
         }
-        for (Volume volume : view.volumesOn(node.id())) {
+        // The pause of another member holds a drain back too.
+        Set<Volume> volumes = new LinkedHashSet<>(view.volumesOn(node.id()));
+        withBudget().flatMap(service -> view.mounts().namesOf(service.id())).flatMap(name -> view.volumeNamed(name).stream()).forEach(volumes::add);
+        for (Volume volume : volumes) {
             Optional<Volume.Run> backup = volume.backups().current();
             if (backup.isPresent()) {
                 turn.put(volume.withBackups(volume.backups().ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
