@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Asks about a node of a random swarm, kills or drains it, and compares the forecast with the containers that run.
+/// Asks about a node of a random swarm, kills or drains it, and compares the forecast with the containers that
+/// run.
 class WhatIfSeedsTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test

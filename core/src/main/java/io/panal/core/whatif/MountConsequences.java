@@ -1,5 +1,6 @@
 package io.panal.core.whatif;
 
+import io.panal.core.fence.FenceWarnings;
 import io.panal.core.manager.Projection;
 import io.panal.core.model.Condition.Severity;
 import io.panal.core.model.ContainerSpec;
@@ -29,12 +30,12 @@ final class MountConsequences {
     }
 
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
-        boolean needsFence = !scenario.isDrain() && service.spec().replicas() == 1 && !service.spec().isFenced();
+        boolean needsFence = !scenario.isDrain() && FenceWarnings.unfenced(service.spec(), mount::equals).isPresent();
         String fence = "`docker service update --label-add %s=true %s`".formatted(Label.FENCE, service.spec().name());
         Map<String, String> options = VolumeUse.driverOptions(mount);
         if (mount.isBind()) {
-            // A fence says that the directory is shared, which only the node knows.
-            return SystemPaths.contain(mount.source()) || service.spec().settings().value(Label.FENCE) ? Optional.empty()
+            // The label says that the directory is shared, which only the node knows.
+            return SystemPaths.contain(mount.source()) || service.spec().labels().containsKey(Label.FENCE.key()) ? Optional.empty()
                     : warning(Kind.DATA_LEFT, service, mount.target() + " binds a path of the node: unless the nodes share that, the new task finds it empty or missing",
                             "keep the data in a named volume" + (needsFence ? "; if it is shared, run " + fence : ""));
         }
@@ -59,7 +60,7 @@ final class MountConsequences {
 
     private static boolean isShared(ContainerSpec.Mount mount, Task task) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
-        return VolumeUse.boundPath(options).isPresent() ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData() : !options.isEmpty();
+        return VolumeUse.boundPath(options).isPresent() ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData() : FenceWarnings.hasSharedOptions(mount);
     }
 
     private static Optional<Consequence> warning(Kind kind, Service service, String effect, String cure) {
