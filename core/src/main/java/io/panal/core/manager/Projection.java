@@ -153,7 +153,7 @@ public final class Projection {
             if (backup.isPresent()) {
                 turn.put(volume.withBackups(volume.backups().ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
             } else if (volume.runningRound().isPresent()) {
-                turn.put(volume.withStandby(volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, turn.now())));
+                turn.put(volume.withStandby(volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "", turn.now())));
             } else {
                 volume.transfer()
                         .filter(transfer -> !transfer.progress().isDone())
