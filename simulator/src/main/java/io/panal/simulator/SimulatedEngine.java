@@ -127,7 +127,8 @@ final class SimulatedEngine implements EngineTransport {
             case ApiResult.Answered(int status, var body) ->
                 body.map(tree -> json(status, tree)).orElseGet(() -> response(status, ""));
             case ApiResult.Listed listed -> response(listed.collected());
-            case ApiResult.Costly costly -> response(costly.response().apply(swarm.world().now()));
+            case ApiResult.Costly costly ->
+                response(costly.response().apply(swarm.world().now()));
             case ApiResult.NotMine _ -> json(404, Map.of("message", "page not found"));
             case ApiResult.Submit submit -> throw new IllegalStateException("not answered: " + submit);
         };

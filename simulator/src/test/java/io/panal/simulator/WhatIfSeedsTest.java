@@ -13,12 +13,11 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
-import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Forecast;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,17 +61,40 @@ class WhatIfSeedsTest {
         });
         assertThat(failures).isEmpty();
         if (last - first >= 299) {
-            assertThat(ofDeaths).contains(Kind.QUORUM_LOST, Kind.TASKS_MOVE, Kind.TASKS_WAIT, Kind.TASKS_END, Kind.TASKS_FENCED, Kind.MEMBERS_LOST, Kind.VOLUME_MOVES, Kind.VOLUME_WAITS);
+            assertThat(ofDeaths)
+                    .contains(
+                            Kind.QUORUM_LOST,
+                            Kind.TASKS_MOVE,
+                            Kind.TASKS_WAIT,
+                            Kind.TASKS_END,
+                            Kind.TASKS_FENCED,
+                            Kind.MEMBERS_LOST,
+                            Kind.VOLUME_MOVES,
+                            Kind.VOLUME_WAITS);
         }
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"QUORUM_LOST", "TASKS_MOVE", "TASKS_WAIT", "TASKS_END", "TASKS_FENCED", "VOLUME_MOVES", "VOLUME_WAITS"})
+    @EnumSource(
+            names = {
+                "QUORUM_LOST",
+                "TASKS_MOVE",
+                "TASKS_WAIT",
+                "TASKS_END",
+                "TASKS_FENCED",
+                "VOLUME_MOVES",
+                "VOLUME_WAITS"
+            })
     void aForecastThatHidesSomethingFails(Kind hidden) {
-        Trial trial = LongStream.rangeClosed(1, 300).mapToObj(Trial::new)
-                .filter(candidate -> !candidate.isDrain && candidate.ask().consequences().stream().anyMatch(said -> said.kind() == hidden))
-                .findFirst().orElseThrow();
-        var lie = new Forecast(trial.ask().consequences().stream().filter(said -> said.kind() != hidden).toList());
+        Trial trial = LongStream.rangeClosed(1, 300)
+                .mapToObj(Trial::new)
+                .filter(candidate -> !candidate.isDrain
+                        && candidate.ask().consequences().stream().anyMatch(said -> said.kind() == hidden))
+                .findFirst()
+                .orElseThrow();
+        var lie = new Forecast(trial.ask().consequences().stream()
+                .filter(said -> said.kind() != hidden)
+                .toList());
         assertThatThrownBy(() -> trial.check(lie)).isInstanceOf(AssertionError.class);
     }
 
@@ -106,7 +128,12 @@ class WhatIfSeedsTest {
             }
             victim = anyMachine();
             // A first copy that ends while its source dies would be better than any forecast can promise.
-            for (int second = 0; !isDrain && second < 30 && swarm.view().volumesOn(victim.id()).stream().anyMatch(volume -> volume.runningRound().isPresent()); second++) {
+            for (int second = 0;
+                    !isDrain
+                            && second < 30
+                            && swarm.view().volumesOn(victim.id()).stream()
+                                    .anyMatch(volume -> volume.runningRound().isPresent());
+                    second++) {
                 pass(1);
             }
         }
@@ -117,7 +144,8 @@ class WhatIfSeedsTest {
         }
 
         private SimulatedMachine anyMachine() {
-            List<SimulatedMachine> up = swarm.machines().stream().filter(SimulatedMachine::isUp).toList();
+            List<SimulatedMachine> up =
+                    swarm.machines().stream().filter(SimulatedMachine::isUp).toList();
             return up.get(chance.nextInt(up.size()));
         }
 
@@ -133,8 +161,11 @@ class WhatIfSeedsTest {
             String standby = ",io.panal.volume.standby=120s";
             String auto = standby + ",io.panal.volume.takeover=auto";
             boolean hasVolume = chance.nextInt(5) < 2;
-            String[] mounts = {name + "-{{.Task.Slot}}" + any("", standby, auto, auto) + any("", ",io.panal.volume.move=drain")};
-            var tree = (ObjectNode) Codec.JSON.tree(VolumeUser.spec(name, "app", any(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
+            String[] mounts = {
+                name + "-{{.Task.Slot}}" + any("", standby, auto, auto) + any("", ",io.panal.volume.move=drain")
+            };
+            var tree = (ObjectNode) Codec.JSON.tree(
+                    VolumeUser.spec(name, "app", any(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
             tree.remove("EndpointSpec");
             for (int traits = chance.nextInt(3); traits > 0; traits--) {
                 addTrait(tree);
@@ -152,10 +183,21 @@ class WhatIfSeedsTest {
         private void addTrait(ObjectNode spec) {
             ObjectNode task = spec.withObjectProperty("TaskTemplate");
             switch (chance.nextInt(8)) {
-                case 0, 1 -> task.putObject("Resources").putObject("Reservations").put("MemoryBytes", any(3L, 5L) << 30);
-                case 2 -> task.withObjectProperty("Placement").putArray("Constraints").add("node.hostname" + any("==", "!=") + anyMachine().name());
+                case 0, 1 ->
+                    task.putObject("Resources").putObject("Reservations").put("MemoryBytes", any(3L, 5L) << 30);
+                case 2 ->
+                    task.withObjectProperty("Placement")
+                            .putArray("Constraints")
+                            .add("node.hostname" + any("==", "!=")
+                                    + anyMachine().name());
                 case 3 -> task.withObjectProperty("Placement").put("MaxReplicas", 1);
-                case 4 -> spec.putObject("EndpointSpec").putArray("Ports").addObject().put("TargetPort", 80).put("PublishedPort", 80).put("PublishMode", "host");
+                case 4 ->
+                    spec.putObject("EndpointSpec")
+                            .putArray("Ports")
+                            .addObject()
+                            .put("TargetPort", 80)
+                            .put("PublishedPort", 80)
+                            .put("PublishMode", "host");
                 case 5 -> task.putObject("RestartPolicy").put("Condition", "none");
                 case 6 -> spec.withObjectProperty("Labels").put("io.panal.fence", "true");
                 default -> spec.withObjectProperty("Labels").put("io.panal.max-unavailable", "1");
@@ -163,7 +205,11 @@ class WhatIfSeedsTest {
         }
 
         Forecast ask() {
-            return Forecast.of(swarm.view().nodes().require(victim.id()), isDrain, swarm.view(), swarm.world().now());
+            return Forecast.of(
+                    swarm.view().nodes().require(victim.id()),
+                    isDrain,
+                    swarm.view(),
+                    swarm.world().now());
         }
 
         void check(Forecast forecast) {
@@ -177,62 +223,110 @@ class WhatIfSeedsTest {
             }
             pass(isDrain ? 45 : 55);
             // A forecast expects each copy to succeed, and some simulated ones break off.
-            if (isDrain && swarm.view().volumes().all().stream().flatMap(volume -> volume.transfers().last().stream()).anyMatch(last -> last.isFailed() && !last.result().isEmpty())) {
+            if (isDrain
+                    && swarm.view().volumes().all().stream()
+                            .flatMap(volume -> volume.transfers().last().stream())
+                            .anyMatch(last -> last.isFailed() && !last.result().isEmpty())) {
                 return;
             }
-            assertThat(swarm.log().leader().filter(leader -> leader.machine().isUp() && leader.isLeading()).isEmpty()).as("no leader; %s", forecast).isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
+            assertThat(swarm.log()
+                            .leader()
+                            .filter(leader -> leader.machine().isUp() && leader.isLeading())
+                            .isEmpty())
+                    .as("no leader; %s", forecast)
+                    .isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
             for (Service service : before.services().all()) {
-                checkTasks(service, forecast, ran.stream().filter(task -> task.serviceId().equals(service.id())).toList());
+                checkTasks(
+                        service,
+                        forecast,
+                        ran.stream()
+                                .filter(task -> task.serviceId().equals(service.id()))
+                                .toList());
             }
-            before.volumes().all().stream().filter(volume -> volume.isOwnedBy(victim.id())).forEach(volume -> checkVolume(volume.name(), forecast, askedAt));
+            before.volumes().all().stream()
+                    .filter(volume -> volume.isOwnedBy(victim.id()))
+                    .forEach(volume -> checkVolume(volume.name(), forecast, askedAt));
         }
 
         private void checkTasks(Service service, Forecast forecast, List<Task> ran) {
             String name = service.spec().name();
-            List<Task> runs = running().stream().filter(task -> task.serviceId().equals(service.id())).toList();
+            List<Task> runs = running().stream()
+                    .filter(task -> task.serviceId().equals(service.id()))
+                    .toList();
             Map<Kind, Integer> happened = new TreeMap<>();
             Set<String> hosts = new TreeSet<>();
             for (Task task : ran) {
-                Optional<Task> next = runs.stream().filter(other -> isSameSlot(task, other)).findFirst();
+                Optional<Task> next =
+                        runs.stream().filter(other -> isSameSlot(task, other)).findFirst();
                 if (task.nodeId().equals(Optional.of(victim.id()))) {
                     happened.merge(fate(task, next), 1, Integer::sum);
-                    next.flatMap(Task::nodeId).filter(node -> !node.equals(victim.id())).ifPresent(node -> hosts.add(swarm.view().nodes().require(node).hostname()));
+                    next.flatMap(Task::nodeId)
+                            .filter(node -> !node.equals(victim.id()))
+                            .ifPresent(node ->
+                                    hosts.add(swarm.view().nodes().require(node).hostname()));
                 } else if (next.isEmpty()) {
                     happened.merge(Kind.TASKS_FENCED, 1, Integer::sum);
                 }
             }
-            List<Consequence> told = forecast.consequences().stream().filter(said -> said.object().name().equals(name) && said.tasks() > 0).toList();
-            assertThat(happened).as("%s: %s", name, told).isEqualTo(told.stream().collect(Collectors.toMap(Consequence::kind, Consequence::tasks)));
-            assertThat(hosts).as("%s: %s", name, told).containsExactlyElementsOf(said(forecast, name, Kind.TASKS_MOVE).map(Consequence::to).orElse(List.of()));
-            boolean hasStopped = happened.containsKey(Kind.TASKS_FENCED) || (service.jobStatus().isEmpty() && !ran.isEmpty() && runs.isEmpty());
-            assertThat(hasStopped).as("%s has stopped: %s", name, told).isEqualTo(told.stream().anyMatch(said -> said.severity() == Severity.CRITICAL));
+            List<Consequence> told = forecast.consequences().stream()
+                    .filter(said -> said.object().name().equals(name) && said.tasks() > 0)
+                    .toList();
+            assertThat(happened)
+                    .as("%s: %s", name, told)
+                    .isEqualTo(told.stream().collect(Collectors.toMap(Consequence::kind, Consequence::tasks)));
+            assertThat(hosts)
+                    .as("%s: %s", name, told)
+                    .containsExactlyElementsOf(said(forecast, name, Kind.TASKS_MOVE)
+                            .map(Consequence::to)
+                            .orElse(List.of()));
+            boolean hasStopped = happened.containsKey(Kind.TASKS_FENCED)
+                    || (service.jobStatus().isEmpty() && !ran.isEmpty() && runs.isEmpty());
+            assertThat(hasStopped)
+                    .as("%s has stopped: %s", name, told)
+                    .isEqualTo(told.stream().anyMatch(said -> said.severity() == Severity.CRITICAL));
         }
 
         private Kind fate(Task task, Optional<Task> next) {
             if (next.isPresent()) {
                 return next.get().nodeId().equals(task.nodeId()) ? Kind.TASKS_STAY : Kind.TASKS_MOVE;
             }
-            return swarm.view().tasksOf(task.serviceId()).stream().anyMatch(other -> isSameSlot(task, other) && other.isLive() && !other.isAssigned()) ? Kind.TASKS_WAIT : Kind.TASKS_END;
+            return swarm.view().tasksOf(task.serviceId()).stream()
+                            .anyMatch(other -> isSameSlot(task, other) && other.isLive() && !other.isAssigned())
+                    ? Kind.TASKS_WAIT
+                    : Kind.TASKS_END;
         }
 
         private void checkVolume(String name, Forecast forecast, Instant askedAt) {
             Volume volume = user.volume(name);
-            boolean hasStayed = volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
+            boolean hasStayed =
+                    volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
             Optional<Consequence> told = said(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
-            assertThat(told).as("%s has stayed: %s; %s", name, hasStayed, forecast).isPresent();
+            assertThat(told)
+                    .as("%s has stayed: %s; %s", name, hasStayed, forecast)
+                    .isPresent();
             if (!hasStayed && !isDrain) {
                 assertThat(told.get().to()).containsExactly(volume.home().hostname());
-                assertThat(Duration.between(volume.standbys().takeover().orElseThrow().copiedAt(), askedAt).toSeconds())
+                assertThat(Duration.between(
+                                        volume.standbys()
+                                                .takeover()
+                                                .orElseThrow()
+                                                .copiedAt(),
+                                        askedAt)
+                                .toSeconds())
                         .isEqualTo(told.get().dataAgeSeconds().orElseThrow());
             }
         }
 
         private static boolean isSameSlot(Task one, Task other) {
-            return one.isGlobal() ? one.nodeId().equals(other.nodeId()) : one.origin().slot() == other.origin().slot();
+            return one.isGlobal()
+                    ? one.nodeId().equals(other.nodeId())
+                    : one.origin().slot() == other.origin().slot();
         }
 
         private static Optional<Consequence> said(Forecast forecast, String name, Kind kind) {
-            return forecast.consequences().stream().filter(said -> said.kind() == kind && said.object().name().equals(name)).findFirst();
+            return forecast.consequences().stream()
+                    .filter(said -> said.kind() == kind && said.object().name().equals(name))
+                    .findFirst();
         }
 
         private List<Task> running() {

@@ -12,8 +12,8 @@ import io.panal.core.model.Node;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
-import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Forecast;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,8 @@ class WhatIfTest {
     /// Asks about the node of the first task of `db`.
     private Forecast ask(boolean isDrain, Change... changes) {
         View view = swarm.view().after(new Batch(swarm.world().now(), List.of(changes)));
-        return Forecast.of(view.nodes().require(home()), isDrain, view, swarm.world().now());
+        return Forecast.of(
+                view.nodes().require(home()), isDrain, view, swarm.world().now());
     }
 
     private Id<Node> home() {
@@ -38,7 +39,10 @@ class WhatIfTest {
     }
 
     private static Consequence only(Kind kind, Forecast forecast) {
-        return assertThat(forecast.consequences()).filteredOn(said -> said.kind() == kind).singleElement().actual();
+        return assertThat(forecast.consequences())
+                .filteredOn(said -> said.kind() == kind)
+                .singleElement()
+                .actual();
     }
 
     @Test
@@ -56,7 +60,8 @@ class WhatIfTest {
     @ParameterizedTest
     @CsvSource({"manual, VOLUME_WAITS, waits for a command", "auto, VOLUME_MOVES, takes over by itself"})
     void onlyAStandbyThatTakesOverByItselfSurvives(String takeover, Kind kind, String words) {
-        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
+        user.ask(user.deploy(VolumeUser.spec(
+                "db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
         assertThat(only(kind, ask(false)).effect()).contains(words);
         assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow()).isBetween(15L, 30L);
         assertThat(ask(false).survives()).isEqualTo(takeover.equals("auto"));
@@ -66,7 +71,8 @@ class WhatIfTest {
     @Test
     void aVolumeThatTheLeaderHasNotPinnedIsShared() {
         user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows")));
-        Forecast forecast = ask(false, new Change.Delete("volume", user.volume("rows").id().value()));
+        Forecast forecast =
+                ask(false, new Change.Delete("volume", user.volume("rows").id().value()));
         assertThat(forecast.survives()).isTrue();
         assertThat(only(Kind.UNFENCED, forecast).cure()).contains("io.panal.fence=true db");
     }
@@ -78,7 +84,9 @@ class WhatIfTest {
         var cluster = (ObjectNode) Codec.JSON.tree(swarm.view().cluster().orElseThrow());
         cluster.withObjectProperty("Spec").putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, home().value());
         var registry = new Change.Put(Codec.JSON.bind(cluster, Cluster.class));
-        assertThat(ask(false, registry).consequences()).extracting(Consequence::kind).startsWith(Kind.IMAGE_LOST, Kind.REGISTRY_LOST);
+        assertThat(ask(false, registry).consequences())
+                .extracting(Consequence::kind)
+                .startsWith(Kind.IMAGE_LOST, Kind.REGISTRY_LOST);
         assertThat(ask(true, registry).survives()).isTrue();
         user.ask(user.deploy(VolumeUser.spec("other", "127.0.0.1:5000/db", 1, "")));
         assertThat(ask(false, registry).survives()).isTrue();
@@ -86,7 +94,8 @@ class WhatIfTest {
 
     @Test
     void aDrainWaitsForAMissingMemberAndADeathDoesNot() {
-        user.ask(user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
+        user.ask(user.deploy(
+                VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
         assertThat(ask(false).consequences()).extracting(Consequence::severity).containsOnly(Condition.Severity.NOTE);
         user.ask(user.set(user.ownerOf("rows-2"), Node.Availability.DRAIN));
         assertThat(only(Kind.TASKS_STAY, ask(true)).effect()).contains("waits for db.2");

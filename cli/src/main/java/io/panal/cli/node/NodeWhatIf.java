@@ -48,20 +48,28 @@ final class NodeWhatIf implements Subcommand.Action {
         boolean isOfAll = arguments.operands().isEmpty();
         String format = arguments.text("format");
         GoTemplate template = FormatTemplates.parse(format);
-        List<JsonObject> forecasts = isOfAll ? ofAll(isDrain, session) : List.of(ofOne(arguments.operand(0), isDrain, session.engine()));
+        List<JsonObject> forecasts =
+                isOfAll ? ofAll(isDrain, session) : List.of(ofOne(arguments.operand(0), isDrain, session.engine()));
         if (forecasts.isEmpty()) {
             throw unsupported();
         }
         if (format.isEmpty()) {
-            forecasts.stream().filter(forecast -> !isOfAll || !isHarmless(forecast)).forEach(forecast -> session.out().println(shown(forecast, isDrain)));
+            forecasts.stream()
+                    .filter(forecast -> !isOfAll || !isHarmless(forecast))
+                    .forEach(forecast -> session.out().println(shown(forecast, isDrain)));
             session.out().println(isOfAll ? summary(forecasts, isDrain) : verdict(forecasts.getFirst(), isDrain));
             if (forecasts.getFirst().isTrue("Partial")) {
                 session.out().println("This covers only the stacks that you may see.");
             }
         } else {
-            forecasts.forEach(forecast -> session.out().println(format.equals("json") ? Json.compact(forecast.map()) : template.render(forecast.map())));
+            forecasts.forEach(forecast -> session.out()
+                    .println(format.equals("json") ? Json.compact(forecast.map()) : template.render(forecast.map())));
         }
-        return forecasts.stream().allMatch(forecast -> arguments.isOn("strict") ? isHarmless(forecast) : forecast.isTrue("Survives")) ? 0 : DOES_NOT_SURVIVE;
+        return forecasts.stream()
+                        .allMatch(forecast ->
+                                arguments.isOn("strict") ? isHarmless(forecast) : forecast.isTrue("Survives"))
+                ? 0
+                : DOES_NOT_SURVIVE;
     }
 
     /// Says what a drain will harm. It asks the user nothing, and never keeps a drain from happening.
@@ -83,7 +91,8 @@ final class NodeWhatIf implements Subcommand.Action {
         return RequestPath.of(Operation.NODE_WHAT_IF, id).with("drain", isDrain);
     }
 
-    private static JsonObject ofOne(String reference, boolean isDrain, EngineClient engine) throws CommandFailure, IOException {
+    private static JsonObject ofOne(String reference, boolean isDrain, EngineClient engine)
+            throws CommandFailure, IOException {
         String name = NodeCommands.resolved(engine, reference);
         Optional<JsonObject> forecast = find(path(name, isDrain), engine);
         if (forecast.isEmpty()) {
@@ -100,7 +109,8 @@ final class NodeWhatIf implements Subcommand.Action {
         List<JsonObject> forecasts = new ArrayList<>();
         for (JsonObject node : nodes) {
             if (!node.text("Status.State").equals("down")) {
-                find(path(node.text("ID"), isDrain).with("brief", true), session.engine()).ifPresent(forecasts::add);
+                find(path(node.text("ID"), isDrain).with("brief", true), session.engine())
+                        .ifPresent(forecasts::add);
             }
             if (session.isTerminal()) {
                 session.out().print("%d of %d nodes\r".formatted(forecasts.size(), nodes.size()));
@@ -124,16 +134,22 @@ final class NodeWhatIf implements Subcommand.Action {
     }
 
     private static CommandFailure unsupported() {
-        return CommandFailure.because("this daemon cannot say what would happen: ask a manager with Panal 0.3.0 or later");
+        return CommandFailure.because(
+                "this daemon cannot say what would happen: ask a manager with Panal 0.3.0 or later");
     }
 
     private static boolean isHarmless(JsonObject forecast) {
-        return forecast.trees("Consequences").stream().allMatch(consequence -> consequence.text("Severity").equals("note"));
+        return forecast.trees("Consequences").stream()
+                .allMatch(consequence -> consequence.text("Severity").equals("note"));
     }
 
     private static String shown(JsonObject forecast, boolean isDrain) {
         String lines = lines(forecast);
-        return "If %s %s now:\n%s".formatted(forecast.text("Hostname"), isDrain ? "is drained" : "dies", lines.isEmpty() ? "  nothing changes\n" : lines);
+        return "If %s %s now:\n%s"
+                .formatted(
+                        forecast.text("Hostname"),
+                        isDrain ? "is drained" : "dies",
+                        lines.isEmpty() ? "  nothing changes\n" : lines);
     }
 
     private static String lines(JsonObject forecast) {
@@ -150,13 +166,24 @@ final class NodeWhatIf implements Subcommand.Action {
 
     private static String verdict(JsonObject forecast, boolean isDrain) {
         if (forecast.isTrue("Survives")) {
-            return isHarmless(forecast) ? "Nothing that works now stays out of service." : "Nothing that works now stays out of service, but see the warnings.";
+            return isHarmless(forecast)
+                    ? "Nothing that works now stays out of service."
+                    : "Nothing that works now stays out of service, but see the warnings.";
         }
-        return forecast.text("Hostname") + (isDrain ? " cannot be drained without an outage." : " is a single point of failure.");
+        return forecast.text("Hostname")
+                + (isDrain ? " cannot be drained without an outage." : " is a single point of failure.");
     }
 
     private static String summary(List<JsonObject> forecasts, boolean isDrain) {
-        List<String> names = forecasts.stream().filter(forecast -> !forecast.isTrue("Survives")).map(forecast -> forecast.text("Hostname")).toList();
-        return "%s: %s (%d of %d nodes that are up).".formatted(isDrain ? "Nodes whose drain is an outage" : "Single points of failure", names.isEmpty() ? "none" : String.join(", ", names), names.size(), forecasts.size());
+        List<String> names = forecasts.stream()
+                .filter(forecast -> !forecast.isTrue("Survives"))
+                .map(forecast -> forecast.text("Hostname"))
+                .toList();
+        return "%s: %s (%d of %d nodes that are up)."
+                .formatted(
+                        isDrain ? "Nodes whose drain is an outage" : "Single points of failure",
+                        names.isEmpty() ? "none" : String.join(", ", names),
+                        names.size(),
+                        forecasts.size());
     }
 }

@@ -144,7 +144,8 @@ public final class ClusterApi {
                         new VolumeRequest.Verify(freshName.get(), query.text("repository"), query.text("command")));
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_TAKEOVER ->
-                PinnedVolumeCalls.submit(name, new VolumeRequest.TakeOver(freshName.get(), Bodies.version(ask.request(), "volume")));
+                PinnedVolumeCalls.submit(
+                        name, new VolumeRequest.TakeOver(freshName.get(), Bodies.version(ask.request(), "volume")));
             case VOLUME_FORGET ->
                 PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
             case ADDRESS_LIST ->

@@ -24,7 +24,14 @@ final class WhatIfCalls {
                     .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
                     .flatMap(consequence -> visible(consequence, ask).stream())
                     .toList());
-            return ApiResult.Answered.json(200, new Shown(node.id().value(), Problem.Subject.of(node).name(), forecast.survives(), ask.visibility().isPresent(), forecast.consequences()));
+            return ApiResult.Answered.json(
+                    200,
+                    new Shown(
+                            node.id().value(),
+                            Problem.Subject.of(node).name(),
+                            forecast.survives(),
+                            ask.visibility().isPresent(),
+                            forecast.consequences()));
         });
     }
 
@@ -37,7 +44,9 @@ final class WhatIfCalls {
         if (List.of("service", "volume").contains(object.type())) {
             return ask.view().find(object.type(), object.id()).filter(ask::sees).map(_ -> consequence);
         }
-        return consequence.kind() == Consequence.Kind.REGISTRY_LOST ? Optional.empty()
-                : Optional.of(consequence.cure().isEmpty() ? consequence : consequence.withCure("ask an administrator"));
+        return consequence.kind() == Consequence.Kind.REGISTRY_LOST
+                ? Optional.empty()
+                : Optional.of(
+                        consequence.cure().isEmpty() ? consequence : consequence.withCure("ask an administrator"));
     }
 }

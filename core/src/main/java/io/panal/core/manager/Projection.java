@@ -61,7 +61,13 @@ public final class Projection {
         this.view = view;
         begin = now;
         tasks = tasksOn(node, view);
-        memory = new TurnSteps.Memory(new Agenda(), new Rollouts(), new Dispatcher(LIMITS, now), VolumeSteps.withoutSweep(), new MemberReconciler(), Verdicts.withoutPolling());
+        memory = new TurnSteps.Memory(
+                new Agenda(),
+                new Rollouts(),
+                new Dispatcher(LIMITS, now),
+                VolumeSteps.withoutSweep(),
+                new MemberReconciler(),
+                Verdicts.withoutPolling());
         Map<String, Volume.Content> shared = new TreeMap<>();
         for (Task task : tasks) {
             services.add(task.serviceId());
@@ -78,7 +84,9 @@ public final class Projection {
     /// The tasks that a node runs or starts.
     public static List<Task> tasksOn(Node node, View view) {
         return view.tasksOn(node.id()).stream()
-                .filter(task -> task.isLive() && task.isAssigned() && view.services().find(task.serviceId()).isPresent())
+                .filter(task -> task.isLive()
+                        && task.isAssigned()
+                        && view.services().find(task.serviceId()).isPresent())
                 .toList();
     }
 
@@ -107,7 +115,9 @@ public final class Projection {
     private View died() {
         elapsed = LIMITS.silence();
         run(turn -> turn.put(node.heard(Node.State.DOWN, "")));
-        List<Task> leased = view.tasksOn(node.id()).stream().filter(task -> task.isLeased() && !task.isEnded()).toList();
+        List<Task> leased = view.tasksOn(node.id()).stream()
+                .filter(task -> task.isLeased() && !task.isEnded())
+                .toList();
         if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
             elapsed = Fences.LEASE.plus(Fences.MARGIN);
             run(turn -> leased.forEach(task -> LeaseGrants.lapse(task, view, turn)));
@@ -117,7 +127,8 @@ public final class Projection {
 
     private View drained() {
         Node.NodeSpec spec = node.spec();
-        run(turn -> turn.put(node.respecified(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
+        run(turn -> turn.put(
+                node.respecified(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
         Duration pause = withBudget()
                 .map(DisruptionBudget::monitor)
                 .max(Comparator.naturalOrder())
@@ -133,31 +144,47 @@ public final class Projection {
     }
 
     private Stream<Service> withBudget() {
-        return services.stream().map(view.services()::require).filter(service -> service.spec().maxUnavailable().isPresent());
+        return services.stream()
+                .map(view.services()::require)
+                .filter(service -> service.spec().maxUnavailable().isPresent());
     }
 
     private void obey(Turn turn) {
         for (Task task : tasks.stream().flatMap(first -> slotOf(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
-            boolean isHeard = task.nodeId().flatMap(view.nodes()::find).filter(host -> !host.isDown()).isPresent();
-            if (isHeard && task.isAssigned() && !task.isEnded() && task.desiredState() != TaskState.READY && task.status().state() != goal) {
+            boolean isHeard = task.nodeId()
+                    .flatMap(view.nodes()::find)
+                    .filter(host -> !host.isDown())
+                    .isPresent();
+            if (isHeard
+                    && task.isAssigned()
+                    && !task.isEnded()
+                    && task.desiredState() != TaskState.READY
+                    && task.status().state() != goal) {
                 TaskStatus status = TaskStatus.of(turn.now(), goal, "");
-                turn.put(task.seen(task.status().containerStatus().map(status::inContainer).orElse(status)));
+                turn.put(task.seen(
+                        task.status().containerStatus().map(status::inContainer).orElse(status)));
             }
         }
         // The pause of another member holds a drain back too.
         Set<Volume> volumes = new LinkedHashSet<>(view.volumesOn(node.id()));
-        withBudget().flatMap(service -> view.mounts().namesOf(service.id())).flatMap(name -> view.volumeNamed(name).stream()).forEach(volumes::add);
+        withBudget()
+                .flatMap(service -> view.mounts().namesOf(service.id()))
+                .flatMap(name -> view.volumeNamed(name).stream())
+                .forEach(volumes::add);
         for (Volume volume : volumes) {
             Optional<Volume.Run> backup = volume.backups().current();
             if (backup.isPresent()) {
-                turn.put(volume.withBackups(volume.backups().ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
+                turn.put(volume.withBackups(volume.backups()
+                        .ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
             } else if (volume.runningRound().isPresent()) {
-                turn.put(volume.withStandby(volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "", turn.now())));
+                turn.put(volume.withStandby(
+                        volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "", turn.now())));
             } else {
                 volume.transfer()
                         .filter(transfer -> !transfer.progress().isDone())
-                        .ifPresent(transfer -> turn.put(volume.withTransfer(transfer.withProgress(new Volume.Progress(0, 0, true)))));
+                        .ifPresent(transfer ->
+                                turn.put(volume.withTransfer(transfer.withProgress(new Volume.Progress(0, 0, true)))));
             }
         }
     }

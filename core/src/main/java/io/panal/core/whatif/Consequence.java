@@ -18,15 +18,35 @@ import java.util.Optional;
 /// @param tasks how many tasks of the service it concerns
 /// @param to the host names of the nodes that take over
 /// @param dataAgeSeconds the age of a volume's newest copy; empty without one
-public record Consequence(Kind kind, Severity severity, Subject object, String effect, String cure,
+public record Consequence(
+        Kind kind,
+        Severity severity,
+        Subject object,
+        String effect,
+        String cure,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tasks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> to,
         Optional<Long> dataAgeSeconds) {
     /// docs/reference/what-if.md explains each.
     public enum Kind {
-        ALREADY_DOWN, QUORUM_LOST, QUORUM_KEPT, ADDRESS_LOST, ADDRESS_MOVES, REGISTRY_LOST,
-        TASKS_MOVE, TASKS_WAIT, TASKS_END, TASKS_STAY, TASKS_FENCED, MEMBERS_LOST, IMAGE_LOST, DATA_LEFT, UNFENCED,
-        VOLUME_MOVES, VOLUME_WAITS, STANDBY_LOST;
+        ALREADY_DOWN,
+        QUORUM_LOST,
+        QUORUM_KEPT,
+        ADDRESS_LOST,
+        ADDRESS_MOVES,
+        REGISTRY_LOST,
+        TASKS_MOVE,
+        TASKS_WAIT,
+        TASKS_END,
+        TASKS_STAY,
+        TASKS_FENCED,
+        MEMBERS_LOST,
+        IMAGE_LOST,
+        DATA_LEFT,
+        UNFENCED,
+        VOLUME_MOVES,
+        VOLUME_WAITS,
+        STANDBY_LOST;
 
         @JsonValue
         public String word() {

@@ -17,13 +17,19 @@ import java.util.List;
 public record Forecast(List<Consequence> consequences) {
     public Forecast {
         consequences = consequences.stream()
-                .sorted(Comparator.comparing(Consequence::severity).thenComparing(Consequence::kind).thenComparing(consequence -> consequence.object().name()))
+                .sorted(Comparator.comparing(Consequence::severity)
+                        .thenComparing(Consequence::kind)
+                        .thenComparing(consequence -> consequence.object().name()))
                 .toList();
     }
 
     public static Forecast of(Node node, boolean isDrain, View view, Instant now) {
         if (node.isDown()) {
-            return new Forecast(List.of(new Consequence(Kind.ALREADY_DOWN, Severity.NOTE, Subject.of(node), "it is down already, so nothing more happens")
+            return new Forecast(List.of(new Consequence(
+                            Kind.ALREADY_DOWN,
+                            Severity.NOTE,
+                            Subject.of(node),
+                            "it is down already, so nothing more happens")
                     .withCure("`panal doctor` says what is missing now")));
         }
         boolean hasQuorum = isDrain || SwarmConsequences.hasQuorumWithout(node, view);

@@ -30,13 +30,21 @@ final class MountConsequences {
     }
 
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
-        boolean needsFence = !scenario.isDrain() && FenceWarnings.unfenced(service.spec(), mount::equals).isPresent();
-        String fence = "`docker service update --label-add %s=true %s`".formatted(Label.FENCE, service.spec().name());
+        boolean needsFence = !scenario.isDrain()
+                && FenceWarnings.unfenced(service.spec(), mount::equals).isPresent();
+        String fence = "`docker service update --label-add %s=true %s`"
+                .formatted(Label.FENCE, service.spec().name());
         Map<String, String> options = VolumeUse.driverOptions(mount);
         if (mount.isBind()) {
             // The label says that the directory is shared, which only the node knows.
-            return SystemPaths.contain(mount.source()) || service.spec().labels().containsKey(Label.FENCE.key()) ? Optional.empty()
-                    : warning(Kind.DATA_LEFT, service, mount.target() + " binds a path of the node: unless the nodes share that, the new task finds it empty or missing",
+            return SystemPaths.contain(mount.source())
+                            || service.spec().labels().containsKey(Label.FENCE.key())
+                    ? Optional.empty()
+                    : warning(
+                            Kind.DATA_LEFT,
+                            service,
+                            mount.target()
+                                    + " binds a path of the node: unless the nodes share that, the new task finds it empty or missing",
                             "keep the data in a named volume" + (needsFence ? "; if it is shared, run " + fence : ""));
         }
         if (!mount.type().equals("volume") || options.getOrDefault("type", "").equals("tmpfs")) {
@@ -46,13 +54,21 @@ final class MountConsequences {
         boolean isShared = use.isPresent() ? Projection.isShared(use.get(), scenario.before()) : isShared(mount, task);
         if (isShared) {
             return needsFence
-                    ? warning(Kind.UNFENCED, service, "if the node is only cut off, two tasks write to the shared volume " + mount.source(), "run " + fence)
+                    ? warning(
+                            Kind.UNFENCED,
+                            service,
+                            "if the node is only cut off, two tasks write to the shared volume " + mount.source(),
+                            "run " + fence)
                     : Optional.empty();
         }
         if (use.filter(VolumeUse::isPinned).isPresent()) {
             return Optional.empty();
         }
-        return warning(Kind.DATA_LEFT, service, "volume %s is not pinned: the new task gets that of its own node, which is empty or has other data".formatted(mount.source()),
+        return warning(
+                Kind.DATA_LEFT,
+                service,
+                "volume %s is not pinned: the new task gets that of its own node, which is empty or has other data"
+                        .formatted(mount.source()),
                 VolumeUse.allowsPinning(mount.volumeLabels())
                         ? "if the data matters, give each task a pinned volume, with `{{.Task.Slot}}` in its name"
                         : "if the data matters, remove the volume's label " + Label.VOLUME_PIN);
@@ -60,7 +76,9 @@ final class MountConsequences {
 
     private static boolean isShared(ContainerSpec.Mount mount, Task task) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
-        return VolumeUse.boundPath(options).isPresent() ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData() : FenceWarnings.hasSharedOptions(mount);
+        return VolumeUse.boundPath(options).isPresent()
+                ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData()
+                : FenceWarnings.hasSharedOptions(mount);
     }
 
     private static Optional<Consequence> warning(Kind kind, Service service, String effect, String cure) {

@@ -14,7 +14,11 @@ import java.time.Instant;
 record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View after, Instant now) {
     /// Whether a task is on another node that is up.
     boolean isElsewhere(Task task) {
-        return task.isAssigned() && task.nodeId().flatMap(before.nodes()::find).filter(this::isSurvivor).isPresent();
+        return task.isAssigned()
+                && task.nodeId()
+                        .flatMap(before.nodes()::find)
+                        .filter(this::isSurvivor)
+                        .isPresent();
     }
 
     boolean isSurvivor(Node other) {

@@ -45,11 +45,19 @@ final class ServiceConsequences {
         View view = scenario.before();
         List<Consequence> all = new ArrayList<>();
         byService(Projection.tasksOn(scenario.node(), view).stream())
-                .forEach((id, tasks) -> all.addAll(new ServiceConsequences(scenario, view.services().require(id)).follow(tasks)));
+                .forEach((id, tasks) -> all.addAll(
+                        new ServiceConsequences(scenario, view.services().require(id)).follow(tasks)));
         if (!scenario.hasQuorum()) {
-            byService(view.tasksFenced().stream().filter(task -> task.isLive() && task.isLeased() && scenario.isElsewhere(task)))
-                    .forEach((id, tasks) -> view.services().find(id).ifPresent(service -> all.add(
-                            new Consequence(Kind.TASKS_FENCED, Severity.CRITICAL, Subject.of(service), counted(tasks, "stop") + " on other nodes, because a fence needs a quorum").withTasks(tasks.size()))));
+            byService(view.tasksFenced().stream()
+                            .filter(task -> task.isLive() && task.isLeased() && scenario.isElsewhere(task)))
+                    .forEach((id, tasks) -> view.services()
+                            .find(id)
+                            .ifPresent(service -> all.add(new Consequence(
+                                            Kind.TASKS_FENCED,
+                                            Severity.CRITICAL,
+                                            Subject.of(service),
+                                            counted(tasks, "stop") + " on other nodes, because a fence needs a quorum")
+                                    .withTasks(tasks.size()))));
         }
         return all;
     }
@@ -69,7 +77,9 @@ final class ServiceConsequences {
         List<Task> ended = new ArrayList<>();
         for (Task task : tasks) {
             Optional<Task> next = scenario.hasQuorum()
-                    ? Projection.slotOf(task, scenario.after()).filter(Task::isLive).max(Comparator.comparing(Task::isAssigned))
+                    ? Projection.slotOf(task, scenario.after())
+                            .filter(Task::isLive)
+                            .max(Comparator.comparing(Task::isAssigned))
                     : Optional.empty();
             if (next.isEmpty()) {
                 ended.add(task);
@@ -103,18 +113,28 @@ final class ServiceConsequences {
 
     /// @param otherwise the severity if the service keeps a task
     private Consequence shortage(Kind kind, Severity otherwise, String effect) {
-        return scenario.stops(service) ? consequence(kind, Severity.CRITICAL, "the service stops; " + effect) : consequence(kind, otherwise, effect);
+        return scenario.stops(service)
+                ? consequence(kind, Severity.CRITICAL, "the service stops; " + effect)
+                : consequence(kind, otherwise, effect);
     }
 
     private Consequence moving(List<Task> successors) {
-        List<String> hosts = successors.stream().map(task -> scenario.hostname(task.nodeId().orElseThrow())).distinct().sorted().toList();
+        List<String> hosts = successors.stream()
+                .map(task -> scenario.hostname(task.nodeId().orElseThrow()))
+                .distinct()
+                .sorted()
+                .toList();
         String effect = counted(successors, "move") + " to " + Problems.some(hosts);
         if (!scenario.isDrain() && successors.getFirst().isLeased()) {
-            effect += " after the fence's %d s".formatted(Fences.LEASE.plus(Fences.MARGIN).toSeconds());
+            effect += " after the fence's %d s"
+                    .formatted(Fences.LEASE.plus(Fences.MARGIN).toSeconds());
         }
         if (service.jobStatus().isPresent()) {
             effect += "; the work begins anew";
-        } else if (scenario.before().loads().shares(service.id()).size() == 1 && (successors.size() == 1 || !scenario.isDrain() || service.spec().maxUnavailable().isEmpty())) {
+        } else if (scenario.before().loads().shares(service.id()).size() == 1
+                && (successors.size() == 1
+                        || !scenario.isDrain()
+                        || service.spec().maxUnavailable().isEmpty())) {
             effect += "; the service is away until then";
         }
         return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withTo(hosts);
@@ -125,7 +145,9 @@ final class ServiceConsequences {
         List<String> volumes = successors.stream()
                 .flatMap(task -> VolumeClaims.of(task, after).stream())
                 .filter(volume -> volume.isOwnedBy(scenario.node().id()))
-                .map(Volume::name).distinct().toList();
+                .map(Volume::name)
+                .distinct()
+                .toList();
         String effect = counted(successors, "wait");
         Task first = successors.getFirst();
         if (scenario.keepsMembers(service)) {
@@ -135,30 +157,51 @@ final class ServiceConsequences {
             return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.some(volumes));
         }
         if (NodeSuitability.isBoundToDisk(first, after)) {
-            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for a volume that binds a directory on the node's disk")
-                    .withCure("keep the data in a volume without driver_opts, which can move and have the label `%s=60s`".formatted(Label.VOLUME_STANDBY));
+            return shortage(
+                            Kind.TASKS_WAIT,
+                            Severity.WARNING,
+                            effect + " for a volume that binds a directory on the node's disk")
+                    .withCure(
+                            "keep the data in a volume without driver_opts, which can move and have the label `%s=60s`"
+                                    .formatted(Label.VOLUME_STANDBY));
         }
-        return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + ": " + first.status().err())
-                .withCure(first.status().is(TaskStatus.Reason.NO_SUITABLE_NODE) ? NodeSuitability.cure(first, after) : "");
+        return shortage(
+                        Kind.TASKS_WAIT,
+                        Severity.WARNING,
+                        effect + ": " + first.status().err())
+                .withCure(
+                        first.status().is(TaskStatus.Reason.NO_SUITABLE_NODE)
+                                ? NodeSuitability.cure(first, after)
+                                : "");
     }
 
     private Consequence staying(List<Task> tasks) {
-        return DisruptionBudget.at(Instant.MAX, service, scenario.after()).obstacle(tasks.getFirst())
+        return DisruptionBudget.at(Instant.MAX, service, scenario.after())
+                .obstacle(tasks.getFirst())
                 .filter(absence -> !absence.isPassing())
-                .map(absence -> consequence(Kind.TASKS_STAY, Severity.WARNING, counted(tasks, "stay") + ", because the disruption budget waits for " + absence.phrase())
+                .map(absence -> consequence(
+                                Kind.TASKS_STAY,
+                                Severity.WARNING,
+                                counted(tasks, "stay") + ", because the disruption budget waits for "
+                                        + absence.phrase())
                         .withCure("leave the node running, and bring that task back"))
-                .orElseGet(() -> consequence(Kind.TASKS_STAY, Severity.NOTE, counted(tasks, "stay") + " until the other members are ready"));
+                .orElseGet(() -> consequence(
+                        Kind.TASKS_STAY, Severity.NOTE, counted(tasks, "stay") + " until the other members are ready"));
     }
 
     private Consequence ending(List<Task> tasks) {
         String effect = counted(tasks, "end");
         if (tasks.getFirst().isGlobal()) {
             return shortage(Kind.TASKS_END, Severity.NOTE, effect + ", because global tasks do not move")
-                    .withCure(scenario.stops(service) ? "let it run on a second node: add one, or change its constraints" : "");
+                    .withCure(
+                            scenario.stops(service)
+                                    ? "let it run on a second node: add one, or change its constraints"
+                                    : "");
         }
         return scenario.hasQuorum()
                 ? shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and the restart policy starts no other")
-                        .withCure("if it may run again: `docker service update --restart-condition on-failure %s`".formatted(service.spec().name()))
+                        .withCure("if it may run again: `docker service update --restart-condition on-failure %s`"
+                                .formatted(service.spec().name()))
                 : shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and no leader starts another");
     }
 
@@ -168,16 +211,26 @@ final class ServiceConsequences {
             return;
         }
         Collection<Task> members = Members.of(service, scenario.before()).values();
-        long missing = members.stream().filter(task -> !(task.status().isReady() && scenario.acts(task))).count();
+        long missing = members.stream()
+                .filter(task -> !(task.status().isReady() && scenario.acts(task)))
+                .count();
         if (missing <= budget) {
             return;
         }
-        long lasting = members.size() - Members.of(service, scenario.after()).values().stream().filter(scenario::acts).count();
+        long lasting = members.size()
+                - Members.of(service, scenario.after()).values().stream()
+                        .filter(scenario::acts)
+                        .count();
         boolean isFatal = lasting > budget && 2 * lasting >= members.size();
-        String effect = "%d of its %d members are missing at once, and it can spare %d%s".formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
-        boolean isCrowded = scenario.before().loads().share(service.id(), scenario.node().id()) > budget;
+        String effect = "%d of its %d members are missing at once, and it can spare %d%s"
+                .formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
+        boolean isCrowded =
+                scenario.before().loads().share(service.id(), scenario.node().id()) > budget;
         found.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
-                .withCure((isCrowded ? "give each member a node of its own: `panal node rebalance %s`" : "bring the other members back: `panal service why %s`").formatted(service.spec().name())));
+                .withCure((isCrowded
+                                ? "give each member a node of its own: `panal node rebalance %s`"
+                                : "bring the other members back: `panal service why %s`")
+                        .formatted(service.spec().name())));
     }
 
     /// The state knows of a node's images only by the tasks that it has run.
@@ -191,8 +244,12 @@ final class ServiceConsequences {
                 && view.revisions().all().stream()
                         .filter(revision -> revision.spec().image().equals(image))
                         .flatMap(revision -> view.tasksFrom(revision.id()).stream())
-                        .noneMatch(task -> scenario.isElsewhere(task) && task.pace().runningSince().isPresent())) {
-            found.add(consequence(Kind.IMAGE_LOST, service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL, "its image is in the registry on this node, and no other node is known to have it")
+                        .noneMatch(task -> scenario.isElsewhere(task)
+                                && task.pace().runningSince().isPresent())) {
+            found.add(consequence(
+                            Kind.IMAGE_LOST,
+                            service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL,
+                            "its image is in the registry on this node, and no other node is known to have it")
                     .withCure("run a second replica, or push the image to a registry outside the swarm"));
         }
     }

@@ -24,22 +24,32 @@ final class SwarmConsequences {
     static List<Consequence> of(Scenario scenario) {
         List<Consequence> all = new ArrayList<>();
         quorum(scenario).ifPresent(all::add);
-        scenario.before().movingAddresses().forEach(address -> address(address, scenario).ifPresent(all::add));
+        scenario.before()
+                .movingAddresses()
+                .forEach(address -> address(address, scenario).ifPresent(all::add));
         if (losesRegistry(scenario)) {
-            all.add(new Consequence(Kind.REGISTRY_LOST, Severity.WARNING, Subject.SWARM, "the swarm's registry is lost; nodes still get from each other the images that they have")
+            all.add(new Consequence(
+                            Kind.REGISTRY_LOST,
+                            Severity.WARNING,
+                            Subject.SWARM,
+                            "the swarm's registry is lost; nodes still get from each other the images that they have")
                     .withCure("afterwards, run `panal registry` on another manager, and push again"));
         }
         return all;
     }
 
     static boolean losesRegistry(Scenario scenario) {
-        return !scenario.isDrain() && scenario.before().cluster()
-                .map(cluster -> cluster.spec().labels().get(Cluster.ClusterSpec.REGISTRY))
-                .equals(Optional.of(scenario.node().id().value()));
+        return !scenario.isDrain()
+                && scenario.before()
+                        .cluster()
+                        .map(cluster -> cluster.spec().labels().get(Cluster.ClusterSpec.REGISTRY))
+                        .equals(Optional.of(scenario.node().id().value()));
     }
 
     static boolean hasQuorumWithout(Node node, View view) {
-        return !node.membership().hasVote() || Voters.isMajority(answeringWithout(node, view), voters(view).map(Node::id).toList());
+        return !node.membership().hasVote()
+                || Voters.isMajority(
+                        answeringWithout(node, view), voters(view).map(Node::id).toList());
     }
 
     private static Stream<Node> voters(View view) {
@@ -51,7 +61,11 @@ final class SwarmConsequences {
     }
 
     private static List<Id<Node>> answeringWithout(Node node, View view) {
-        return voters(view).filter(SwarmConsequences::isAnswering).map(Node::id).filter(id -> !id.equals(node.id())).toList();
+        return voters(view)
+                .filter(SwarmConsequences::isAnswering)
+                .map(Node::id)
+                .filter(id -> !id.equals(node.id()))
+                .toList();
     }
 
     private static Optional<Consequence> quorum(Scenario scenario) {
@@ -60,31 +74,64 @@ final class SwarmConsequences {
         long voters = voters(view).count();
         String left = "%d of %d managers".formatted(answeringWithout(node, view).size(), voters);
         if (hasQuorumWithout(node, view)) {
-            return scenario.isDrain() || !node.membership().hasVote() ? Optional.empty()
-                    : Optional.of(new Consequence(Kind.QUORUM_KEPT, Severity.NOTE, Subject.SWARM, left + " keep the quorum"));
+            return scenario.isDrain() || !node.membership().hasVote()
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Consequence(Kind.QUORUM_KEPT, Severity.NOTE, Subject.SWARM, left + " keep the quorum"));
         }
-        List<String> away = voters(view).filter(voter -> !isAnswering(voter)).map(Node::hostname).toList();
-        String reason = voters == 1 ? "it is the only manager" : left + " are no majority" + (away.isEmpty() ? "" : " (away already: %s)".formatted(Problems.some(away)));
+        List<String> away = voters(view)
+                .filter(voter -> !isAnswering(voter))
+                .map(Node::hostname)
+                .toList();
+        String reason = voters == 1
+                ? "it is the only manager"
+                : left + " are no majority"
+                        + (away.isEmpty() ? "" : " (away already: %s)".formatted(Problems.some(away)));
         var lost = scenario.isDrain()
-                ? new Consequence(Kind.QUORUM_KEPT, Severity.WARNING, Subject.SWARM, "the quorum stays, but is lost if you switch the node off: " + reason)
-                : new Consequence(Kind.QUORUM_LOST, Severity.CRITICAL, Subject.SWARM, "the quorum is lost, so nothing moves and nothing can be changed: " + reason);
-        return Optional.of(lost.withCure(away.isEmpty() ? "have three managers: `docker node promote NODE`" : "first bring back the managers that are away"));
+                ? new Consequence(
+                        Kind.QUORUM_KEPT,
+                        Severity.WARNING,
+                        Subject.SWARM,
+                        "the quorum stays, but is lost if you switch the node off: " + reason)
+                : new Consequence(
+                        Kind.QUORUM_LOST,
+                        Severity.CRITICAL,
+                        Subject.SWARM,
+                        "the quorum is lost, so nothing moves and nothing can be changed: " + reason);
+        return Optional.of(lost.withCure(
+                away.isEmpty()
+                        ? "have three managers: `docker node promote NODE`"
+                        : "first bring back the managers that are away"));
     }
 
     /// keepalived needs no quorum, and chooses the holder itself.
     private static Optional<Consequence> address(MovingAddress address, Scenario scenario) {
-        if (scenario.node().addressReport().stateOf(address.address()).flatMap(AddressReport.State::heldSince).isEmpty()) {
+        if (scenario.node()
+                .addressReport()
+                .stateOf(address.address())
+                .flatMap(AddressReport.State::heldSince)
+                .isEmpty()) {
             return Optional.empty();
         }
         var object = new Subject("address", address.address(), address.address());
         List<String> heirs = AddressCandidates.of(address, scenario.before()).stream()
                 .filter(scenario::isSurvivor)
-                .filter(node -> node.addressReport().stateOf(address.address()).filter(state -> state.error().isEmpty()).isPresent())
+                .filter(node -> node.addressReport()
+                        .stateOf(address.address())
+                        .filter(state -> state.error().isEmpty())
+                        .isPresent())
                 .map(Node::hostname)
                 .toList();
-        return Optional.of(heirs.isEmpty()
-                ? new Consequence(Kind.ADDRESS_LOST, Severity.CRITICAL, object, "no other node can hold it")
-                        .withCure("it needs a second active node in its subnet that meets its constraints: see `panal address ls`")
-                : new Consequence(Kind.ADDRESS_MOVES, Severity.NOTE, object, "it moves to " + (heirs.size() == 1 ? "" : "one of ") + Problems.some(heirs)).withTo(heirs));
+        return Optional.of(
+                heirs.isEmpty()
+                        ? new Consequence(Kind.ADDRESS_LOST, Severity.CRITICAL, object, "no other node can hold it")
+                                .withCure(
+                                        "it needs a second active node in its subnet that meets its constraints: see `panal address ls`")
+                        : new Consequence(
+                                        Kind.ADDRESS_MOVES,
+                                        Severity.NOTE,
+                                        object,
+                                        "it moves to " + (heirs.size() == 1 ? "" : "one of ") + Problems.some(heirs))
+                                .withTo(heirs));
     }
 }

@@ -31,17 +31,31 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     private Optional<Consequence> find() {
         Volume next = scenario.after().volumes().find(volume.id()).orElse(volume);
         if (!volume.isOwnedBy(scenario.node().id())) {
-            return volume.standby().filter(standby -> standby.node().equals(scenario.node().id())).map(_ -> consequence(Kind.STANDBY_LOST, Severity.NOTE, "its standby is on this node, so it has none to take over until a new one is whole"));
+            return volume.standby()
+                    .filter(standby -> standby.node().equals(scenario.node().id()))
+                    .map(_ -> consequence(
+                            Kind.STANDBY_LOST,
+                            Severity.NOTE,
+                            "its standby is on this node, so it has none to take over until a new one is whole"));
         }
-        Optional<String> heir = next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
+        Optional<String> heir =
+                next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
-        if (heir.isEmpty() && next.transfer().isEmpty() && volume.standby().isEmpty() && !users.isEmpty() && users.stream().allMatch(scenario::keepsMembers)) {
-            return Optional.of(consequence(Kind.VOLUME_WAITS, Severity.NOTE, "it stays on the node; the other members of its service have their own"));
+        if (heir.isEmpty()
+                && next.transfer().isEmpty()
+                && volume.standby().isEmpty()
+                && !users.isEmpty()
+                && users.stream().allMatch(scenario::keepsMembers)) {
+            return Optional.of(consequence(
+                    Kind.VOLUME_WAITS,
+                    Severity.NOTE,
+                    "it stays on the node; the other members of its service have their own"));
         }
         if (scenario.isDrain()) {
             return Optional.of(drained(next, heir));
         }
-        return Optional.of(StandbyGroup.of(volume, scenario.before()).filter(group -> group.copy().isPresent())
+        return Optional.of(StandbyGroup.of(volume, scenario.before())
+                .filter(group -> group.copy().isPresent())
                 .map(group -> withStandby(group, heir))
                 .orElseGet(this::withoutStandby));
     }
@@ -54,39 +68,66 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     private Consequence waiting(String effect) {
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
         Severity ifUsed = users.stream().anyMatch(scenario::stops) ? Severity.CRITICAL : Severity.WARNING;
-        return consequence(Kind.VOLUME_WAITS, users.isEmpty() ? Severity.NOTE : ifUsed, effect + (users.isEmpty() ? "; no service needs it" : ""));
+        return consequence(
+                Kind.VOLUME_WAITS,
+                users.isEmpty() ? Severity.NOTE : ifUsed,
+                effect + (users.isEmpty() ? "; no service needs it" : ""));
     }
 
     private Consequence drained(Volume next, Optional<String> heir) {
         Optional<String> target = heir.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
         if (target.isPresent()) {
-            return consequence(Kind.VOLUME_MOVES, Severity.NOTE, "it moves to %s with all its data%s".formatted(target.get(), heir.isEmpty() ? ", when its task may stop" : "")).withTo(List.of(target.get()));
+            return consequence(
+                            Kind.VOLUME_MOVES,
+                            Severity.NOTE,
+                            "it moves to %s with all its data%s"
+                                    .formatted(target.get(), heir.isEmpty() ? ", when its task may stop" : ""))
+                    .withTo(List.of(target.get()));
         }
         String move = "`panal volume move %s NODE`".formatted(volume.name());
         return VolumeSettings.of(volume).movesAtDrain()
-                ? waiting("it stays on the node with its data, because the drain cannot move it").withCure(move + " moves it, or says why not")
-                : waiting("it stays on the node with its data").withCure("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
+                ? waiting("it stays on the node with its data, because the drain cannot move it")
+                        .withCure(move + " moves it, or says why not")
+                : waiting("it stays on the node with its data")
+                        .withCure("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
     }
 
     private Consequence withStandby(StandbyGroup group, Optional<String> heir) {
         Duration age = age(group.copy().orElseThrow().at());
-        String standby = "its standby on " + scenario.hostname(group.standby().orElseThrow().node());
+        String standby = "its standby on "
+                + scenario.hostname(group.standby().orElseThrow().node());
         if (heir.isPresent()) {
-            return consequence(Kind.VOLUME_MOVES, Severity.NOTE, "%s takes over by itself, and the changes of the last %s are lost".formatted(standby, shown(age)))
-                    .withTo(List.of(heir.get())).withDataAge(age);
+            return consequence(
+                            Kind.VOLUME_MOVES,
+                            Severity.NOTE,
+                            "%s takes over by itself, and the changes of the last %s are lost"
+                                    .formatted(standby, shown(age)))
+                    .withTo(List.of(heir.get()))
+                    .withDataAge(age);
         }
-        Optional<String> obstacle = scenario.hasQuorum() ? Takeovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
+        Optional<String> obstacle =
+                scenario.hasQuorum() ? Takeovers.obstacle(group, scenario.after()) : Optional.of("the quorum is lost");
         String command = "run `panal volume takeover %s`".formatted(volume.name());
         String effect = "%s is %s old, ".formatted(standby, shown(age));
         if (obstacle.isPresent()) {
-            return waiting(effect + "but cannot take over: " + obstacle.get()).withDataAge(age).withCure("remove that cause; afterwards, " + command);
+            return waiting(effect + "but cannot take over: " + obstacle.get())
+                    .withDataAge(age)
+                    .withCure("remove that cause; afterwards, " + command);
         }
         if (!group.isAutomatic()) {
-            return waiting(effect + "and waits for a command").withDataAge(age)
-                    .withCure("afterwards, %s; with the label `%s=auto` the leader does that".formatted(command, Label.VOLUME_TAKEOVER));
+            return waiting(effect + "and waits for a command")
+                    .withDataAge(age)
+                    .withCure("afterwards, %s; with the label `%s=auto` the leader does that"
+                            .formatted(command, Label.VOLUME_TAKEOVER));
         }
-        String reason = Takeovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE).plus(Fences.MARGIN)).orElse("no task waits for it");
-        return waiting(effect + "and does not take over by itself: " + reason).withDataAge(age).withCure("afterwards, " + command);
+        String reason = Takeovers.obstacleToAuto(
+                        group,
+                        scenario.after(),
+                        scenario.now().plus(Fences.LEASE).plus(Fences.MARGIN))
+                .orElse("no task waits for it");
+        return waiting(effect + "and does not take over by itself: " + reason)
+                .withDataAge(age)
+                .withCure("afterwards, " + command);
     }
 
     private Consequence withoutStandby() {
@@ -97,10 +138,19 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
         if (age.isEmpty()) {
             return waiting("it has no copy, so its data is lost unless the node returns")
-                    .withCure(standby + (settings.repository().isEmpty() ? "; back it up with the label `%s`".formatted(Label.BACKUP_TO) : "; run `panal volume backup %s`".formatted(volume.name())));
+                    .withCure(standby
+                            + (settings.repository().isEmpty()
+                                    ? "; back it up with the label `%s`".formatted(Label.BACKUP_TO)
+                                    : "; run `panal volume backup %s`".formatted(volume.name())));
         }
-        boolean isOnNode = scenario.before().repositoryNamed(settings.repository(), volume.labels()).filter(Repositories::isDirectory).isPresent();
-        return waiting("its last backup is %s old%s".formatted(shown(age.get()), isOnNode ? ", and is lost too unless other nodes share its directory" : ""))
+        boolean isOnNode = scenario.before()
+                .repositoryNamed(settings.repository(), volume.labels())
+                .filter(Repositories::isDirectory)
+                .isPresent();
+        return waiting("its last backup is %s old%s"
+                        .formatted(
+                                shown(age.get()),
+                                isOnNode ? ", and is lost too unless other nodes share its directory" : ""))
                 .withDataAge(age.get())
                 .withCure("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
     }
@@ -111,6 +161,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     }
 
     private static String shown(Duration age) {
-        return age.toMinutes() < 2 ? age.toSeconds() + " s" : Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT);
+        return age.toMinutes() < 2
+                ? age.toSeconds() + " s"
+                : Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT);
     }
 }

@@ -28,7 +28,8 @@ public final class CostlyWork {
         Semaphore queue = isLimited ? ofUsers : ofAll;
         try {
             if (!queue.tryAcquire(queueTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new HttpRefusal(503, "this manager is busy with other such requests: try again, or ask another manager");
+                throw new HttpRefusal(
+                        503, "this manager is busy with other such requests: try again, or ask another manager");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -18,14 +18,16 @@ class CostlyWorkTest {
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void noWorkRunsBesideAnother(boolean isFirstLimited, boolean isSecondLimited) throws IOException {
-        Throwable refusal = costly.run(isFirstLimited, () -> catchThrowable(() -> costly.run(isSecondLimited, () -> 1)));
+        Throwable refusal =
+                costly.run(isFirstLimited, () -> catchThrowable(() -> costly.run(isSecondLimited, () -> 1)));
         assertThat(refusal).isInstanceOf(HttpRefusal.class).hasMessageContaining("busy");
         assertThat(costly.run(isSecondLimited, () -> 1)).isOne();
     }
 
     @Test
     void workThatFailsGivesItsTurnBack() throws IOException {
-        assertThatThrownBy(() -> costly.run(true, () -> List.of().get(0))).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThatThrownBy(() -> costly.run(true, () -> List.of().get(0)))
+                .isInstanceOf(IndexOutOfBoundsException.class);
         assertThat(costly.run(true, () -> 1)).isOne();
     }
 }

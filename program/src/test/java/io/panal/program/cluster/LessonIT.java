@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 /// machines, as a student may who keeps them from one lesson to the next.
 class LessonIT {
     /// `-Dpanal.lessons=what-if` runs only that one.
-    private static final List<String> LESSONS = List.of(System.getProperty("panal.lessons", "managing,challenge,scaling,what-if").split(","));
+    private static final List<String> LESSONS =
+            List.of(System.getProperty("panal.lessons", "managing,challenge,scaling,what-if")
+                    .split(","));
 
     private static final String LEFT_BEHIND = "docker service ls -q | xargs -r docker service rm";
     private static final Pattern OFFERED = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");

@@ -491,10 +491,13 @@ class UsersIT {
 
     @Test
     void aForecastHasOnlyTheStacksThatAUserSees() {
-        String node = panal("root", "service ps -f desired-state=running --format {{.Node}} blog_web").must();
+        String node = panal("root", "service ps -f desired-state=running --format {{.Node}} blog_web")
+                .must();
         Ran ofViewer = panal("vera", "node what-if " + node);
         assertThat(ofViewer.status()).isEqualTo(2);
-        assertThat(ofViewer.out()).contains("service blog_web", "volume blog_web", "2 of 3 managers", "only the stacks").doesNotContain("bank");
+        assertThat(ofViewer.out())
+                .contains("service blog_web", "volume blog_web", "2 of 3 managers", "only the stacks")
+                .doesNotContain("bank");
         assertThat(panal("otto", "node what-if").out()).contains("bank_web").doesNotContain("blog");
     }
 

@@ -56,7 +56,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
 
     /// Docker and earlier releases do not know the question; the page then gets an empty object.
     private void whatIf(Call call) throws IOException {
-        RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, id(call)).with("drain", call.query().isSet("drain"));
+        RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, id(call))
+                .with("drain", call.query().isSet("drain"));
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             JsonRecords.respond(call.exchange(), 200, engine.get(path).map());

@@ -41,7 +41,9 @@ public final class LeaseGrants {
         for (LeaseRequest.Holder holder : event.request().holders()) {
             view.tasks()
                     .find(holder.task())
-                    .filter(task -> task.isAssigned() && !task.isEnded() && task.nodeId().equals(Optional.of(event.node())))
+                    .filter(task -> task.isAssigned()
+                            && !task.isEnded()
+                            && task.nodeId().equals(Optional.of(event.node())))
                     .ifPresent(task -> holders.put(task.id(), holder));
         }
         if (!holders.isEmpty()) {
@@ -93,12 +95,19 @@ public final class LeaseGrants {
                 turn.put(task.orElseThrow().withFence(fence.map(Task.Fence::enforced)));
             }
         }
-        unconfirmed.add(new ManagerEffect.Grant(event.session(), new LeaseGrant(event.request().sentAt(), renewed, released)));
+        unconfirmed.add(new ManagerEffect.Grant(
+                event.session(), new LeaseGrant(event.request().sentAt(), renewed, released)));
     }
 
     private void silence(Turn turn) {
         View view = turn.view();
-        ends.keySet().removeIf(id -> turn.draft().base().tasks().find(id).filter(task -> !task.isEnded()).isEmpty());
+        ends.keySet()
+                .removeIf(id -> turn.draft()
+                        .base()
+                        .tasks()
+                        .find(id)
+                        .filter(task -> !task.isEnded())
+                        .isEmpty());
         checkAt = turn.now().plus(Fences.RENEWAL_INTERVAL);
         for (Task task : view.tasksFenced()) {
             if (!task.isLeased()) {
@@ -115,11 +124,12 @@ public final class LeaseGrants {
 
     /// Ends a task whose lease has certainly ended.
     public static void lapse(Task task, View view, Turn turn) {
-            TaskStatus lapsed = Fences.lapsed(turn.now());
-            TaskStatus last = task.status().containerStatus().map(lapsed::inContainer).orElse(lapsed);
-            turn.put(task.seen(Inbox.failedIfFinal(last, task, view)));
-            // The steps of its volumes follow changes of the node.
-            task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
+        TaskStatus lapsed = Fences.lapsed(turn.now());
+        TaskStatus last =
+                task.status().containerStatus().map(lapsed::inContainer).orElse(lapsed);
+        turn.put(task.seen(Inbox.failedIfFinal(last, task, view)));
+        // The steps of its volumes follow changes of the node.
+        task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
     }
 
     /// Whether the turn must propose its batch even if that is empty.

@@ -42,7 +42,8 @@ public final class NodeSuitability {
     public static String cure(Task waiting, View view) {
         Need need = Need.of(view.revisionOf(waiting));
         String service = view.services().require(waiting.serviceId()).spec().name();
-        List<Node> open = view.nodes().all().stream().filter(Filters::takesTasks).toList();
+        List<Node> open =
+                view.nodes().all().stream().filter(Filters::takesTasks).toList();
         Refusal nearest = open.stream()
                 .filter(node -> Constraint.allMatch(need.constraints(), node))
                 .flatMap(node -> Candidate.of(node, need, view).refusal(need).stream())
@@ -50,11 +51,16 @@ public final class NodeSuitability {
                 .orElse(open.isEmpty() ? Refusal.NOT_AVAILABLE : Refusal.CONSTRAINTS);
         return switch (nearest) {
             case NOT_AVAILABLE -> "add a node with `panal swarm invite`, or make one active";
-            case RESOURCES -> "add a node, or reserve less, as with `docker service update --reserve-memory SIZE %s`".formatted(service);
+            case RESOURCES ->
+                "add a node, or reserve less, as with `docker service update --reserve-memory SIZE %s`"
+                        .formatted(service);
             case PLUGIN, PLATFORM -> "add a node with the platform and the drivers that the service needs";
-            case CONSTRAINTS -> "let a second node meet its constraints, as with `docker node update --label-add KEY=VALUE NODE`";
+            case CONSTRAINTS ->
+                "let a second node meet its constraints, as with `docker node update --label-add KEY=VALUE NODE`";
             case HOST_PORT -> "add a node, or publish the port with `mode: ingress`";
-            case MAX_REPLICAS -> "add a node, or run `docker service update --replicas-max-per-node %d %s`".formatted(need.maxReplicas() + 1, service);
+            case MAX_REPLICAS ->
+                "add a node, or run `docker service update --replicas-max-per-node %d %s`"
+                        .formatted(need.maxReplicas() + 1, service);
         };
     }
 

@@ -202,7 +202,8 @@ public final class VolumeSteps {
             next = view.nodes().find(previous.node()).isEmpty() ? next.releasedBy(previous.node()) : next;
         }
         if (next.transfers().standbys().isPresent()) {
-            next = next.withStandbys(next.standbys().without(standby -> view.nodes().find(standby.node()).isEmpty()));
+            next = next.withStandbys(next.standbys()
+                    .without(standby -> view.nodes().find(standby.node()).isEmpty()));
         }
         boolean isUsed = !view.mounts().usersOf(name).isEmpty();
         if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {

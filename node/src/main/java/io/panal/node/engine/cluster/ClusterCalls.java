@@ -172,7 +172,7 @@ public final class ClusterCalls {
         caller.submits(ChangedFields.of(command, view));
         Optional<User> user = caller.limited();
         List<String> warnings = new ArrayList<>(digests.warnings(command, view));
-warnings.addAll(KnownMounts.warnings(MixedReleases.spec(command)));
+        warnings.addAll(KnownMounts.warnings(MixedReleases.spec(command)));
         return warned(
                 warned(
                         swarm.submit(
