@@ -103,7 +103,8 @@ final class HealthChecks implements AutoCloseable {
             while (awaitTurn(
                     container,
                     plan,
-                    turns.computeIfAbsent(container.id(), _ -> Deadline.after(plan.pause(health(container), !startPeriod.isOver()))),
+                    turns.computeIfAbsent(
+                            container.id(), _ -> Deadline.after(plan.pause(health(container), !startPeriod.isOver()))),
                     new Watch(age, over))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);

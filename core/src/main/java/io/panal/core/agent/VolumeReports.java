@@ -93,10 +93,12 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
 
     /// A round is on the standby's disk, and survives a power failure.
     ///
-    /// @param capturedAfter the time from the round's start on this node to the moment that the copy shows, at most
+    /// @param capturedAfter the time from the round's start on this node to the moment that the copy shows, at
+    ///     most
     /// @param pause how long the tasks were paused; zero if they were not
     /// @param notice why the node lacks an image that a take-over needs; empty if it does not
-    public record RoundDone(String standby, long round, Duration capturedAfter, Duration pause, String notice) implements News {
+    public record RoundDone(String standby, long round, Duration capturedAfter, Duration pause, String notice)
+            implements News {
         public RoundDone {
             Objects.requireNonNull(capturedAfter, "a report of a round needs its moment");
             Objects.requireNonNull(pause, "a report of a round needs its pause");

@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -390,7 +389,9 @@ class VolumeBackupsTest extends OnOneEngine {
     @Test
     void frequentPausesPreventNeitherHealthChecksNorCommands() throws Exception {
         Path data = running("often", "exec sleep 1000");
-        host.docker.run("run -d --name sick -v often:/v --health-cmd false --health-interval 3s --health-retries 1 busybox sleep 1000".split(" "));
+        host.docker.run(
+                "run -d --name sick -v often:/v --health-cmd false --health-interval 3s --health-retries 1 busybox sleep 1000"
+                        .split(" "));
         var commands = new FutureTask<>(() -> {
             host.await("(unhealthy)", "ps", "--filter", "name=sick");
             var said = new StringBuilder();
@@ -405,7 +406,9 @@ class VolumeBackupsTest extends OnOneEngine {
         Thread.ofVirtual().start(commands);
 
         while (!commands.isDone()) {
-            assertThat(backups.whileFrozen(List.of(data), () -> LockSupport.parkNanos(700_000_000)).isDisturbed()).isFalse();
+            assertThat(backups.whileFrozen(List.of(data), () -> LockSupport.parkNanos(700_000_000))
+                            .isDisturbed())
+                    .isFalse();
             LockSupport.parkNanos(700_000_000);
         }
 

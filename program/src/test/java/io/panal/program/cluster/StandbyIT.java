@@ -55,28 +55,41 @@ class StandbyIT {
     }
 
     private void deploy(String takeover) throws IOException {
-        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), takeover));
-        place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop").must();
+        Path file =
+                Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), takeover));
+        place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop")
+                .must();
     }
 
     private String manager() {
-        return ThreeManagers.MACHINES.stream().filter(place::isRunning).findFirst().orElseThrow();
+        return ThreeManagers.MACHINES.stream()
+                .filter(place::isRunning)
+                .findFirst()
+                .orElseThrow();
     }
 
     private String node(String field) {
         return Eventually.holds(
                 field,
-                () -> place.panal(manager(), "volume", "inspect", "-f", "{{." + field + "}}", VOLUME).out().strip(),
+                () -> place.panal(manager(), "volume", "inspect", "-f", "{{." + field + "}}", VOLUME)
+                        .out()
+                        .strip(),
                 ThreeManagers.MACHINES::contains);
     }
 
     private String container() {
         String owner = node("Hostname");
-        return Eventually.holds("the container", () -> place.docker(owner, "ps", "-q", "-f", "name=shop_db").out().strip(), id -> !id.isEmpty());
+        return Eventually.holds(
+                "the container",
+                () -> place.docker(owner, "ps", "-q", "-f", "name=shop_db")
+                        .out()
+                        .strip(),
+                id -> !id.isEmpty());
     }
 
     private String inDatabase(String script) {
-        return place.docker(node("Hostname"), "exec", container(), "sh", "-ec", script).must();
+        return place.docker(node("Hostname"), "exec", container(), "sh", "-ec", script)
+                .must();
     }
 
     private List<String> query(String sql) {
@@ -85,14 +98,16 @@ class StandbyIT {
             try (var database = new Postgres(place.address(manager()), 5432)) {
                 rows.addAll(database.query(sql));
             } catch (IOException notYet) {
-                throw new AssertionError(place.panal(manager(), "service", "why", "shop_db").said(), notYet);
+                throw new AssertionError(
+                        place.panal(manager(), "service", "why", "shop_db").said(), notYet);
             }
         });
         return rows;
     }
 
     private void startPgbench() {
-        place.docker(node("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600").must();
+        place.docker(node("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600")
+                .must();
         List<String> before = query("select count(*) from pgbench_history");
         Eventually.holds("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
     }
@@ -118,7 +133,8 @@ class StandbyIT {
     private void assertWhole(String mark) {
         assertThat(query("select name from marks")).contains(mark);
         assertThat(query(SUMS)).as("pgbench's different sums").hasSize(1);
-        assertThat(inDatabase("pg_amcheck --install-missing --heapallindexed postgres; ls -A /notes; cat /notes/mark")).isEqualTo("mark\n" + mark);
+        assertThat(inDatabase("pg_amcheck --install-missing --heapallindexed postgres; ls -A /notes; cat /notes/mark"))
+                .isEqualTo("mark\n" + mark);
     }
 
     @Test
@@ -150,18 +166,27 @@ class StandbyIT {
         place.machine("kill", lost).must();
         place.machine("start", standby).must();
         Eventually.holds("the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
-        Eventually.holds("the standby's node", () -> swarm.status(standby, standby), status -> status.startsWith("Ready"));
+        Eventually.holds(
+                "the standby's node", () -> swarm.status(standby, standby), status -> status.startsWith("Ready"));
 
-        assertThat(place.panal(standby, "volume", "takeover", "--force", VOLUME).must()).contains("will be lost");
+        assertThat(place.panal(standby, "volume", "takeover", "--force", VOLUME).must())
+                .contains("will be lost");
 
         assertThat(node("Hostname")).isEqualTo(standby);
         assertWhole("by hand");
         place.awaitStandby(standby, VOLUME);
         place.machine("start", lost).must();
-        String copy = Eventually.holds("the previous copy", () -> place.panal(standby, "volume", "copies", VOLUME).out(), list -> list.contains(".replaced-"))
+        String copy = Eventually.holds(
+                        "the previous copy",
+                        () -> place.panal(standby, "volume", "copies", VOLUME).out(),
+                        list -> list.contains(".replaced-"))
                 .replaceFirst("(?s).*?(shop_db\\.replaced-[-\\d]+).*", "$1");
-        place.docker(lost, "run", "-d", "--name", "rescue", "-v", copy + ":/var/lib/postgresql/data", swarm.image()).must();
-        Eventually.asserted(() -> assertThat(place.docker(lost, "exec", "rescue", "psql", "-U", "postgres", "-c", "table marks").out()).contains("last"));
+        place.docker(lost, "run", "-d", "--name", "rescue", "-v", copy + ":/var/lib/postgresql/data", swarm.image())
+                .must();
+        Eventually.asserted(
+                () -> assertThat(place.docker(lost, "exec", "rescue", "psql", "-U", "postgres", "-c", "table marks")
+                                .out())
+                        .contains("last"));
         place.docker(lost, "rm", "-f", "rescue").must();
         assertThat(query("select name from marks")).doesNotContain("last");
     }
@@ -193,11 +218,19 @@ class StandbyIT {
         mark("moved");
         assertThat(node("Standby.Hostname")).isEqualTo(source);
 
-        Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), "").replaceFirst("labels: .*", "labels: {}"));
-        place.panal(source, "stack", "deploy", "--detach", "-c", file.toString(), "shop").must();
+        Path file = Files.writeString(
+                place.storage().resolve("compose.yaml"),
+                STACK.formatted(swarm.image(), "").replaceFirst("labels: .*", "labels: {}"));
+        place.panal(source, "stack", "deploy", "--detach", "-c", file.toString(), "shop")
+                .must();
 
         for (String machine : List.of(source, node("Hostname"))) {
-            Eventually.is("what is left", "", () -> place.inside(machine, "cd /var/lib/panal/volumes; ls -d .incoming/* .outgoing/*").out().strip());
+            Eventually.is(
+                    "what is left",
+                    "",
+                    () -> place.inside(machine, "cd /var/lib/panal/volumes; ls -d .incoming/* .outgoing/*")
+                            .out()
+                            .strip());
         }
     }
 }

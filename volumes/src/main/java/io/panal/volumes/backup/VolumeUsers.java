@@ -106,7 +106,10 @@ final class VolumeUsers {
             containers.pause(id);
         } catch (IOException refused) {
             Deadline end = Deadline.after(EXIT_TIMEOUT);
-            while (containers.find(id).filter(container -> container.state().isRunning()).isPresent()) {
+            while (containers
+                    .find(id)
+                    .filter(container -> container.state().isRunning())
+                    .isPresent()) {
                 if (end.isOver()) {
                     throw refused;
                 }

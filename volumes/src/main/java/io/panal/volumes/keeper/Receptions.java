@@ -127,12 +127,11 @@ final class Receptions {
         }
     }
 
-    Socket connect(VolumeOrder.FromNode source, String request)
-            throws IOException, InterruptedException {
+    Socket connect(VolumeOrder.FromNode source, String request) throws IOException, InterruptedException {
         Deadline end = Deadline.after(TIMEOUT);
         while (true) {
             try {
-                return host.connect(source,  request);
+                return host.connect(source, request);
             } catch (CopyRefusedException refused) {
                 throw refused;
             } catch (IOException failed) {

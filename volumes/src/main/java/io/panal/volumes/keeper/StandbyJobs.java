@@ -91,19 +91,27 @@ final class StandbyJobs {
         Map<String, List<VolumeOrder>> groups = new TreeMap<>();
         Stream.concat(runs.keySet().stream(), pulls.keySet().stream()).forEach(id -> groups.put(id, new ArrayList<>()));
         for (VolumeOrder order : orders) {
-            standby(order).ifPresent(id -> groups.computeIfAbsent(id, _ -> new ArrayList<>()).add(order));
+            standby(order)
+                    .ifPresent(id ->
+                            groups.computeIfAbsent(id, _ -> new ArrayList<>()).add(order));
         }
         List<VolumeReports.Report> reports = new ArrayList<>();
         groups.forEach((id, group) -> {
             Optional<Goal> goal = goal(id, group);
             Optional<Run<Goal>> run = pursue(runs, id, goal, desired -> _ -> work(id, desired));
-            Set<TaskImage> images = kept(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
+            Set<TaskImage> images =
+                    kept(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
             Optional<VolumeReports.Failed> pull = pursue(
-                            pulls, id, images.isEmpty() ? Optional.empty() : Optional.of(images), desired -> _ -> pull(id, desired))
+                            pulls,
+                            id,
+                            images.isEmpty() ? Optional.empty() : Optional.of(images),
+                            desired -> _ -> pull(id, desired))
                     .flatMap(Run::failure);
-            Optional<VolumeReports.News> result = run.filter(latest -> latest.goal() instanceof Renew).flatMap(latest -> latest.job().news());
+            Optional<VolumeReports.News> result = run.filter(latest -> latest.goal() instanceof Renew)
+                    .flatMap(latest -> latest.job().news());
             for (VolumeOrder order : group) {
-                news(order, result, pull).forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
+                news(order, result, pull)
+                        .forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
             }
         });
         return reports;
@@ -119,11 +127,17 @@ final class StandbyJobs {
     }
 
     private static Stream<VolumeOrder.KeepStandby> kept(List<VolumeOrder> group) {
-        return group.stream().map(VolumeOrder::role).filter(VolumeOrder.KeepStandby.class::isInstance).map(VolumeOrder.KeepStandby.class::cast);
+        return group.stream()
+                .map(VolumeOrder::role)
+                .filter(VolumeOrder.KeepStandby.class::isInstance)
+                .map(VolumeOrder.KeepStandby.class::cast);
     }
 
     private static List<Id<Volume>> volumes(List<VolumeOrder> group, Class<? extends VolumeOrder.Role> role) {
-        return group.stream().filter(order -> role.isInstance(order.role())).map(VolumeOrder::volume).toList();
+        return group.stream()
+                .filter(order -> role.isInstance(order.role()))
+                .map(VolumeOrder::volume)
+                .toList();
     }
 
     private Optional<Goal> goal(String id, List<VolumeOrder> group) {
@@ -137,12 +151,16 @@ final class StandbyJobs {
         if (!deleted.isEmpty()) {
             return Optional.of(new Delete(deleted));
         }
-        return kept(group).filter(keep -> keep.round() > 0).findFirst().flatMap(keep -> keep.source()
-                .map(source -> new Renew(volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source)));
+        return kept(group)
+                .filter(keep -> keep.round() > 0)
+                .findFirst()
+                .flatMap(keep -> keep.source()
+                        .map(source -> new Renew(volumes(group, VolumeOrder.KeepStandby.class), keep.round(), source)));
     }
 
     /// @return the run for this goal; empty while the one before it ends
-    private <T> Optional<Run<T>> pursue(Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, Job.Work> work) {
+    private <T> Optional<Run<T>> pursue(
+            Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, Job.Work> work) {
         Optional<Run<T>> last = Optional.ofNullable(all.get(id));
         Optional<Run<T>> same = last.filter(run -> goal.equals(Optional.of(run.goal())));
         if (same.isPresent() && !isDueAgain(same.get())) {
@@ -168,18 +186,25 @@ final class StandbyJobs {
                 };
     }
 
-    private List<VolumeReports.News> news(VolumeOrder order, Optional<VolumeReports.News> result, Optional<VolumeReports.Failed> pull) {
+    private List<VolumeReports.News> news(
+            VolumeOrder order, Optional<VolumeReports.News> result, Optional<VolumeReports.Failed> pull) {
         List<VolumeReports.News> news = new ArrayList<>();
-        if (order.role() instanceof VolumeOrder.DeleteStandby(String id) && !Files.exists(copies.incoming(order.volume(), id)) && !uses(copies.incoming(order.volume(), id))) {
+        if (order.role() instanceof VolumeOrder.DeleteStandby(String id)
+                && !Files.exists(copies.incoming(order.volume(), id))
+                && !uses(copies.incoming(order.volume(), id))) {
             news.add(new VolumeReports.NoStandby(id));
         }
         if (order.role() instanceof VolumeOrder.KeepStandby keep) {
             boolean isWhole = isWhole(keep.standby(), order.volume());
             result.map(latest -> switch (latest) {
-                        case VolumeReports.Failed(String id, String reason) -> new VolumeReports.RoundFailed(id, keep.round(), reason, false);
-                        case VolumeReports.RoundDone done when !isWhole ->
-                            new VolumeReports.RoundFailed(done.standby(), done.round(), "the round's copy of the volume is missing", false);
-                        case VolumeReports.RoundDone done -> done.withNotice(pull.map(VolumeReports.Failed::why).orElse(""));
+                        case VolumeReports.Failed(String id, String reason) ->
+                            new VolumeReports.RoundFailed(id, keep.round(), reason, false);
+                        case VolumeReports.RoundDone done
+                        when !isWhole ->
+                            new VolumeReports.RoundFailed(
+                                    done.standby(), done.round(), "the round's copy of the volume is missing", false);
+                        case VolumeReports.RoundDone done ->
+                            done.withNotice(pull.map(VolumeReports.Failed::why).orElse(""));
                         default -> latest;
                     })
                     .ifPresent(news::add);
@@ -203,25 +228,27 @@ final class StandbyJobs {
     private VolumeReports.News work(String id, Goal goal) throws IOException, InterruptedException {
         return switch (goal) {
             case Renew renew -> renew(id, renew);
-            case TakeOver(List<Id<Volume>> volumes) -> SingleUseThread.run(() -> {
-                StandbyCopy standby = copies.standby(id);
-                standby.complete();
-                Set<String> whole = standby.whole();
-                for (Id<Volume> volume : volumes) {
-                    if (whole.contains(volume.value())) {
-                        copies.markWhole(copies.incoming(volume, id));
-                    } else {
-                        StandbyCopy.giveUp(copies.incoming(volume, id));
+            case TakeOver(List<Id<Volume>> volumes) ->
+                SingleUseThread.run(() -> {
+                    StandbyCopy standby = copies.standby(id);
+                    standby.complete();
+                    Set<String> whole = standby.whole();
+                    for (Id<Volume> volume : volumes) {
+                        if (whole.contains(volume.value())) {
+                            copies.markWhole(copies.incoming(volume, id));
+                        } else {
+                            StandbyCopy.giveUp(copies.incoming(volume, id));
+                        }
                     }
-                }
-                return new VolumeReports.Released();
-            });
-            case Delete(List<Id<Volume>> volumes) -> SingleUseThread.run(() -> {
-                for (Id<Volume> volume : volumes) {
-                    copies.discard(copies.incoming(volume, id));
-                }
-                return new VolumeReports.Released();
-            });
+                    return new VolumeReports.Released();
+                });
+            case Delete(List<Id<Volume>> volumes) ->
+                SingleUseThread.run(() -> {
+                    for (Id<Volume> volume : volumes) {
+                        copies.discard(copies.incoming(volume, id));
+                    }
+                    return new VolumeReports.Released();
+                });
         };
     }
 
@@ -233,10 +260,12 @@ final class StandbyJobs {
             for (Id<Volume> volume : goal.volumes()) {
                 copies.unmarkWhole(copies.incoming(volume, id));
             }
-            try (Socket socket = receptions.connect(goal.source(), new StandbySources.Request(id, goal.round()).text())) {
+            try (Socket socket =
+                    receptions.connect(goal.source(), new StandbySources.Request(id, goal.round()).text())) {
                 standby.receive(goal.round(), volumes, socket);
             } catch (CopyRefusedException refused) {
-                return new VolumeReports.RoundFailed(id, goal.round(), String.valueOf(refused.getMessage()), refused.isFull());
+                return new VolumeReports.RoundFailed(
+                        id, goal.round(), String.valueOf(refused.getMessage()), refused.isFull());
             }
         }
         StandbyCopy.Round last = standby.lastRound();
@@ -261,8 +290,11 @@ final class StandbyJobs {
 
     /// Whether a job may write to a directory of [VolumeCopies#incoming].
     boolean uses(Path place) {
-        return runs.entrySet().stream().anyMatch(run -> !run.getValue().isOver() && run.getValue().goal().volumes().stream()
-                .anyMatch(volume -> copies.incoming(volume, run.getKey()).equals(place)));
+        return runs.entrySet().stream()
+                .anyMatch(run -> !run.getValue().isOver()
+                        && run.getValue().goal().volumes().stream()
+                                .anyMatch(volume ->
+                                        copies.incoming(volume, run.getKey()).equals(place)));
     }
 
     boolean isBusy() {

@@ -88,7 +88,8 @@ final class StandbySources {
                 .toList();
         standbys.forEach((id, standby) -> {
             standby.latest.get().filter(sending -> !sending.isAllowed()).ifPresent(Sending::cancel);
-            if (!standby.turn.isLocked() && served.stream().noneMatch(each -> each.serve().standby().equals(id))) {
+            if (!standby.turn.isLocked()
+                    && served.stream().noneMatch(each -> each.serve().standby().equals(id))) {
                 standbys.remove(id);
             }
         });
@@ -160,9 +161,11 @@ final class StandbySources {
         }
 
         private boolean isEachServed(Predicate<Served> test) {
-            return volumes.stream().allMatch(order -> served.stream()
-                    .filter(isRequested.and(test))
-                    .anyMatch(each -> each.order().volume().equals(order.volume()) && each.order().epoch() == order.epoch()));
+            return volumes.stream()
+                    .allMatch(order -> served.stream()
+                            .filter(isRequested.and(test))
+                            .anyMatch(each -> each.order().volume().equals(order.volume())
+                                    && each.order().epoch() == order.epoch()));
         }
 
         /// Closing may wait for a writer.
@@ -172,7 +175,8 @@ final class StandbySources {
 
         @Override
         public RoundSender.Place find(String volume) throws IOException, InterruptedException {
-            Served found = await(isRequested.and(each -> each.order().volume().value().equals(volume)));
+            Served found =
+                    await(isRequested.and(each -> each.order().volume().value().equals(volume)));
             Path scratch = scratch(found);
             if (standby.scratches.getOrDefault(scratch, 0L) != found.order().epoch()) {
                 Subvolumes.delete(scratch);

@@ -354,8 +354,7 @@ public final class VolumeCopies {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {
                 Path left = volumes.root().resolve(kind).resolve(name);
-                boolean isKept = (kind.equals(".removed") || isWhole(left) || StandbyCopy.isAt(left))
-                        && isRecent(left);
+                boolean isKept = (kind.equals(".removed") || isWhole(left) || StandbyCopy.isAt(left)) && isRecent(left);
                 if (!isKept && !isNeeded.test(left)) {
                     discard(left);
                 }

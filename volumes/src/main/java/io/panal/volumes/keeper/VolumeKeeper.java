@@ -212,7 +212,8 @@ public final class VolumeKeeper implements AutoCloseable {
                     leader.accept(reports);
                     told = Optional.of(reports);
                 }
-                List<List<Object>> lasting = present.stream().map(VolumeKeeper::withoutRound).toList();
+                List<List<Object>> lasting =
+                        present.stream().map(VolumeKeeper::withoutRound).toList();
                 if (!lasting.equals(followed)) {
                     followed = lasting;
                     upkeep.follow(present.stream()
@@ -221,7 +222,8 @@ public final class VolumeKeeper implements AutoCloseable {
                             .toList());
                 }
                 boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
-                        || backups.isBusy() || standbys.isBusy()
+                        || backups.isBusy()
+                        || standbys.isBusy()
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
@@ -235,8 +237,16 @@ public final class VolumeKeeper implements AutoCloseable {
     private static List<Object> withoutRound(VolumeOrder order) {
         Object role = switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> keep.standby();
-            case VolumeOrder.Own owner -> List.of(owner.state(), owner.users(), owner.send(), owner.backup(), owner.check(), owner.standby().map(VolumeOrder.ServeStandby::standby));
-            case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _, VolumeOrder.DeleteStandby _ -> order.role();
+            case VolumeOrder.Own owner ->
+                List.of(
+                        owner.state(),
+                        owner.users(),
+                        owner.send(),
+                        owner.backup(),
+                        owner.check(),
+                        owner.standby().map(VolumeOrder.ServeStandby::standby));
+            case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _, VolumeOrder.DeleteStandby _ ->
+                order.role();
         };
         return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
@@ -254,7 +264,9 @@ public final class VolumeKeeper implements AutoCloseable {
             Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
                     .forEach(each -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each)));
         }
-        sources.follow(present.stream().filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept).toList());
+        sources.follow(present.stream()
+                .filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept)
+                .toList());
         finish(new Round(number, present, owned));
         runOnly(works);
         reports.addAll(standbys.follow(present));
@@ -271,7 +283,9 @@ public final class VolumeKeeper implements AutoCloseable {
     private Optional<Long> freeBytes() {
         try {
             long bytes = copies.freeBytes();
-            freeBytes = freeBytes.filter(told -> Math.abs(bytes - told) <= Math.max(told / 8, FREE_STEP_BYTES)).or(() -> Optional.of(bytes));
+            freeBytes = freeBytes
+                    .filter(told -> Math.abs(bytes - told) <= Math.max(told / 8, FREE_STEP_BYTES))
+                    .or(() -> Optional.of(bytes));
         } catch (IOException _) {
             freeBytes = Optional.empty();
         }
@@ -381,7 +395,9 @@ public final class VolumeKeeper implements AutoCloseable {
 
     private boolean isNeeded(Path left) {
         return orders.isEmpty()
-                || senders.uses(left) || sources.uses(left) || standbys.uses(left)
+                || senders.uses(left)
+                || sources.uses(left)
+                || standbys.uses(left)
                 || jobs.keySet().stream()
                         .anyMatch(work ->
                                 copies.incoming(work.volume(), work.id()).equals(left))

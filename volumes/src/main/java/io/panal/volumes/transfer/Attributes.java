@@ -16,7 +16,14 @@ import java.util.TreeMap;
 /// @param sizeBytes zero unless it is a regular file
 /// @param link the target of a symbolic link; each character is a byte
 record Attributes(
-        int mode, long user, long group, long sizeBytes, long modifiedNanos, Device device, String link, Map<String, byte[]> extended) {
+        int mode,
+        long user,
+        long group,
+        long sizeBytes,
+        long modifiedNanos,
+        Device device,
+        String link,
+        Map<String, byte[]> extended) {
     private static final int LONGEST_LINK = 4096;
 
     record Device(int major, int minor) {}

@@ -19,8 +19,8 @@ import java.util.Set;
 
 /// One round of one volume on its own node; [Journal] is the other side.
 ///
-/// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have changed
-/// since the one before. Only the names of the last scan count.
+/// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have
+/// changed since the one before. Only the names of the last scan count.
 final class Capture {
     private final Map<String, Name> names = new HashMap<>();
     /// The standby's large files by their attributes, which a new name does not change.
@@ -216,7 +216,9 @@ final class Capture {
                     .or(() -> present.filter(copy -> copy.scan == 0))
                     .or(() -> Optional.ofNullable(large.get(described)).filter(copy -> copy.scan == 0));
             Copy copy;
-            if (guess.isPresent() && guess.get().attributes.equals(described) && hasContent(file, guess.get().content)) {
+            if (guess.isPresent()
+                    && guess.get().attributes.equals(described)
+                    && hasContent(file, guess.get().content)) {
                 copy = guess.get();
             } else if (attributes.sizeBytes() > Blocks.CHUNK_BYTES) {
                 copy = patch(file, attributes, guess.filter(Copy::isLarge));
@@ -264,7 +266,8 @@ final class Capture {
             long size = attributes.sizeBytes();
             sums.forget(file);
             try (OpenFile row = sums.row(file)) {
-                boolean isKnown = guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
+                boolean isKnown =
+                        guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
                 boolean isAsked = guess.isPresent() && !isKnown && responses.isPresent();
                 Copy copy = isKnown || isAsked ? guess.orElseThrow() : create(file, attributes);
                 stage(copy, out);
@@ -274,7 +277,10 @@ final class Capture {
                 }
                 Change.PATCH.write(out, copy.path);
                 Sum content = patches.send(
-                        file, position -> sums.window(row, position, size), (position, bytes) -> sums.store(row, position, bytes), out);
+                        file,
+                        position -> sums.window(row, position, size),
+                        (position, bytes) -> sums.store(row, position, bytes),
+                        out);
                 isPatched |= !content.equals(copy.content);
                 copy.content = content;
                 copy.sizeBytes = size;
@@ -324,7 +330,8 @@ final class Capture {
             }
             Change.END.write(to, "");
             sums.retain(byInode.keySet());
-            return new StandbyCopy.Top(Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
+            return new StandbyCopy.Top(
+                    Objects.requireNonNull(directories.get("")).attributes().modifiedNanos(), entries > 1);
         }
 
         private void changeName(Change change, String path, DataOutputStream to) throws IOException {
@@ -351,7 +358,8 @@ final class Capture {
         }
     }
 
-    private static void finish(String path, Attributes attributes, Sum content, DataOutputStream out) throws IOException {
+    private static void finish(String path, Attributes attributes, Sum content, DataOutputStream out)
+            throws IOException {
         Change.FINISH.write(out, path);
         attributes.write(out);
         content.write(out);

@@ -2,15 +2,12 @@ package io.panal.volumes.transfer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.panal.kernel.system.ExtendedAttributes;
 import io.panal.kernel.system.FileHandle;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// A name in a volume, as the source offers it.

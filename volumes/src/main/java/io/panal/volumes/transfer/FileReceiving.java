@@ -1,6 +1,5 @@
 package io.panal.volumes.transfer;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.panal.containers.specification.Subvolumes;
@@ -10,7 +9,6 @@ import io.panal.kernel.system.ExtendedAttributes;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.OpenFile;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.panal.volumes.transfer;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,7 +7,6 @@ import io.panal.images.archive.ListBudget;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.OpenFile;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

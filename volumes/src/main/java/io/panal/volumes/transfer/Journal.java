@@ -22,8 +22,8 @@ import java.util.Set;
 
 /// One round of one volume on the standby's node; [Capture] is the other side.
 ///
-/// New files are made in [#STAGE], where old ones that change or move get a second name. Each change that would touch
-/// the copy waits in a file. It names its files by the stage, so it can be applied again after a crash.
+/// New files are made in [#STAGE], where old ones that change or move get a second name. Each change that would
+/// touch the copy waits in a file. It names its files by the stage, so it can be applied again after a crash.
 final class Journal {
     private static final System.Logger LOG = System.getLogger(Journal.class.getName());
 
@@ -267,7 +267,9 @@ final class Journal {
         try {
             close();
         } catch (IOException full) {
-            LOG.log(System.Logger.Level.DEBUG, () -> "journal of a failed round is incomplete reason=" + full.getMessage());
+            LOG.log(
+                    System.Logger.Level.DEBUG,
+                    () -> "journal of a failed round is incomplete reason=" + full.getMessage());
         }
         Files.deleteIfExists(file);
     }

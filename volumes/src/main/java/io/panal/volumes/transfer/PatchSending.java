@@ -89,6 +89,8 @@ final class PatchSending {
     private int change(int index, Sum[] window, int first) {
         Sum theirs = window.length == 0 ? Sum.ZERO : window[first + index];
         Sum sum = Sum.at(blocks.sums, index);
-        return sum.equals(theirs) ? PatchReceiving.END : sum.equals(Sum.ZERO) ? PatchReceiving.HOLE : PatchReceiving.DATA;
+        return sum.equals(theirs)
+                ? PatchReceiving.END
+                : sum.equals(Sum.ZERO) ? PatchReceiving.HOLE : PatchReceiving.DATA;
     }
 }

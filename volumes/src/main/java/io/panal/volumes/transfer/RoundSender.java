@@ -48,8 +48,8 @@ public final class RoundSender {
         Pause whileFrozen(List<Path> data, Pause.Work work) throws IOException, InterruptedException;
     }
 
-    /// @param scratch a directory on the volume's file system that keeps sums between rounds; they do not survive a
-    ///     power failure, so a new daemon deletes it
+    /// @param scratch a directory on the volume's file system that keeps sums between rounds; they do not
+    ///     survive a power failure, so a new daemon deletes it
     public record Place(Path data, Path scratch) {
         private Path snapshot() {
             return scratch.resolve("snapshot");
@@ -130,7 +130,8 @@ public final class RoundSender {
         return isWhole;
     }
 
-    private void scan(Function<Place, Path> top, DataOutputStream out, Optional<DataInputStream> responses) throws IOException {
+    private void scan(Function<Place, Path> top, DataOutputStream out, Optional<DataInputStream> responses)
+            throws IOException {
         scans.clear();
         out.writeBoolean(true);
         for (Part part : parts) {
@@ -203,7 +204,8 @@ public final class RoundSender {
     private void pause(Pause.Work work) throws IOException, InterruptedException {
         for (int left = ATTEMPTS; left > 0; left--) {
             source.awaitPermission();
-            Pause pause = source.whileFrozen(parts.stream().map(part -> part.place().data()).toList(), work);
+            Pause pause = source.whileFrozen(
+                    parts.stream().map(part -> part.place().data()).toList(), work);
             paused = paused.plus(pause.length());
             if (!pause.isDisturbed()) {
                 return;

@@ -50,13 +50,15 @@ public enum Space {
     void require(Path staging, long bytes) throws IOException {
         if (bytes > 0 && !isFree(staging, bytes)) {
             FileStore store = Files.getFileStore(staging);
-            throw new CopyRefusedException("%s has %s free, and the copy needs %s and leaves %s free: %s"
-                    .formatted(
-                            disk,
-                            Sizes.decimal(store.getUsableSpace()),
-                            Sizes.decimal(bytes),
-                            Sizes.decimal(reserve(store)),
-                            advice), true);
+            throw new CopyRefusedException(
+                    "%s has %s free, and the copy needs %s and leaves %s free: %s"
+                            .formatted(
+                                    disk,
+                                    Sizes.decimal(store.getUsableSpace()),
+                                    Sizes.decimal(bytes),
+                                    Sizes.decimal(reserve(store)),
+                                    advice),
+                    true);
         }
     }
 

@@ -99,7 +99,9 @@ public final class StandbyCopy {
         for (var volume : state.volumes().entrySet()) {
             Path place = places.apply(volume.getKey());
             Path data = place.resolve("_data");
-            if (isAt(place) && Files.isDirectory(data) && !(volume.getValue().isFilled() && Directories.isEmpty(data))) {
+            if (isAt(place)
+                    && Files.isDirectory(data)
+                    && !(volume.getValue().isFilled() && Directories.isEmpty(data))) {
                 whole.add(volume.getKey());
             }
         }
@@ -174,7 +176,11 @@ public final class StandbyCopy {
             growthBytes += journal.getValue().seal();
         }
         Space.OF_STANDBY.require(file.path(), growthBytes);
-        var made = new Round(round, List.copyOf(journals.keySet()), within(wire.in.readLong(), age), within(wire.in.readLong(), age));
+        var made = new Round(
+                round,
+                List.copyOf(journals.keySet()),
+                within(wire.in.readLong(), age),
+                within(wire.in.readLong(), age));
         wire.out.writeBoolean(true);
         return new State(made, tops, false);
     }

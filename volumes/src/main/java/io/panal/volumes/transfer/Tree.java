@@ -141,7 +141,12 @@ record Tree(Path top, Set<String> skipped) {
             switch (like.kind()) {
                 case Entry.DIRECTORY -> create(path, true);
                 case Entry.LINK -> parent.createSymbolicLink(name, like.link().getBytes(ISO_8859_1));
-                default -> parent.createNode(name, like.kind() | 0600, like.device().major(), like.device().minor());
+                default ->
+                    parent.createNode(
+                            name,
+                            like.kind() | 0600,
+                            like.device().major(),
+                            like.device().minor());
             }
         }
     }

@@ -31,10 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Rounds between real file systems on loop devices. A copy of a device's file is what a power failure would leave.
+/// Rounds between real file systems on loop devices. A copy of a device's file is what a power failure would
+/// leave.
 @Timeout(200)
 class StandbyCopyTest {
-    private static final String SETTLE = "\nimport time\nwhile time.time() - os.stat('%s').st_ctime < 1.1: time.sleep(0.05)";
+    private static final String SETTLE =
+            "\nimport time\nwhile time.time() - os.stat('%s').st_ctime < 1.1: time.sleep(0.05)";
 
     @TempDir
     Path disks;
@@ -50,7 +52,14 @@ class StandbyCopyTest {
     private void disks(String from, String to) throws Exception {
         for (var disk : Map.of("from", from, "to", to).entrySet()) {
             String script = "truncate -s 200M $0.img; mkfs.$1 -q $2 $0.img; mkdir $0; mount -o loop $0.img $0";
-            run(disks, "sh", "-ec", script, disk.getKey(), disk.getValue(), disk.getValue().equals("ext4") ? "-b4096" : "-M");
+            run(
+                    disks,
+                    "sh",
+                    "-ec",
+                    script,
+                    disk.getKey(),
+                    disk.getValue(),
+                    disk.getValue().equals("ext4") ? "-b4096" : "-M");
             mounted.add(disks.resolve(disk.getKey()));
         }
         Subvolumes.create(data("a"));
@@ -123,7 +132,8 @@ class StandbyCopyTest {
 
     /// A round whose pause comes after these changes, however slow the host is.
     private long roundWithPause(String changes) throws Exception {
-        Process busy = Copies.startPython(data("a"), "import time\nos.utime('.'); print()\nwhile True: os.utime('.'); time.sleep(0.02)");
+        Process busy = Copies.startPython(
+                data("a"), "import time\nos.utime('.'); print()\nwhile True: os.utime('.'); time.sleep(0.02)");
         try {
             busy.inputReader().readLine();
             beforePause = () -> {
@@ -149,7 +159,9 @@ class StandbyCopyTest {
         python(data("a"), Copies.EVERYTHING + "os.mkdir('old'); put('old/still', noise(8 * M))");
         round();
         assertEqual();
-        assertThat(from.equals("btrfs") ? pauses : 0).as("pauses for one snapshot").isZero();
+        assertThat(from.equals("btrfs") ? pauses : 0)
+                .as("pauses for one snapshot")
+                .isZero();
         volumes = List.of("a", "b");
         python(data("b"), Copies.EVERYTHING);
         roundWithPause(Copies.CHANGES);
@@ -157,7 +169,8 @@ class StandbyCopyTest {
         python(data("a"), "os.rename('old', 'new')");
         assertThat(roundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
         assertEqual();
-        assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)")).contains("True");
+        assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)"))
+                .contains("True");
         volumes = List.of("b");
         python(data("b"), Copies.CHANGES);
         round();
@@ -193,8 +206,10 @@ class StandbyCopyTest {
     @Test
     void aQuietVolumeIsNotPausedButWritesThroughAnOldMappingArrive() throws Exception {
         disks("ext4", "ext4");
-        Process service = Copies.startPython(data("a"), "put('db', noise(M)); mapped = mmap.mmap(os.open('db', os.O_RDWR), 0)\n"
-                + ("mapped[:8] = noise(8)" + SETTLE.formatted("db") + "\nprint(); input()\n").repeat(3));
+        Process service = Copies.startPython(
+                data("a"),
+                "put('db', noise(M)); mapped = mmap.mmap(os.open('db', os.O_RDWR), 0)\n"
+                        + ("mapped[:8] = noise(8)" + SETTLE.formatted("db") + "\nprint(); input()\n").repeat(3));
         try {
             for (int turn = 0; turn < 3; turn++) {
                 assertThat(service.inputReader().readLine()).isEmpty();
@@ -226,7 +241,8 @@ class StandbyCopyTest {
         try {
             assertThat(service.inputReader().readLine()).isEmpty();
             String pid = Long.toString(service.pid());
-            beforePause = () -> run(disks, "sh", "-c", "kill -STOP $0; until grep -q stopped /proc/$0/status; do :; done", pid);
+            beforePause = () ->
+                    run(disks, "sh", "-c", "kill -STOP $0; until grep -q stopped /proc/$0/status; do :; done", pid);
             afterPause = () -> run(disks, "sh", "-c", "kill -CONT $0", pid);
             for (int turn = 0; turn < 5; turn++) {
                 round();
@@ -245,23 +261,32 @@ class StandbyCopyTest {
     void aCrashAfterAnyStepLeavesAllVolumesOfOneRound() throws Exception {
         disks("ext4", "ext4");
         volumes = List.of("a", "b");
-        python(data("a"), "os.mkdir('d'); put('d/moved', noise(M)); put('x', noise(M)); put('y', noise(M)); put('small', b'1')");
+        python(
+                data("a"),
+                "os.mkdir('d'); put('d/moved', noise(M)); put('x', noise(M)); put('y', noise(M)); put('small', b'1')");
         python(data("b"), "put('log', noise(M))");
         round();
         List<String> before = described("from");
-        python(data("a"), "os.renames('d/moved', 'e/moved'); put('d', b'file'); os.truncate('x', M // 2); put('y', b'1', 5)");
+        python(
+                data("a"),
+                "os.renames('d/moved', 'e/moved'); put('d', b'file'); os.truncate('x', M // 2); put('y', b'1', 5)");
         python(data("b"), "put('log', noise(9000), M)");
         Map<Long, Set<List<String>>> found = new TreeMap<>();
         Path crashed = Files.createDirectory(disks.resolve("crashed"));
         Path killed = disks.resolve("killed");
         afterStep = () -> {
-            run(disks, "sh", "-ec", "cp to.img crashed.img; mount -o loop crashed.img crashed; mkdir killed; mount -t tmpfs none killed; cp -a to/. killed");
+            run(
+                    disks,
+                    "sh",
+                    "-ec",
+                    "cp to.img crashed.img; mount -o loop crashed.img crashed; mkdir killed; mount -t tmpfs none killed; cp -a to/. killed");
             try {
                 for (String disk : List.of("crashed", "killed")) {
                     StandbyCopy left = standby(disk, () -> {});
                     left.complete();
                     assertThat(left.whole()).containsExactly("a", "b");
-                    found.computeIfAbsent(left.lastRound().number(), _ -> new HashSet<>()).add(described(disk));
+                    found.computeIfAbsent(left.lastRound().number(), _ -> new HashSet<>())
+                            .add(described(disk));
                 }
             } finally {
                 HostMounts.unmount(crashed);
@@ -270,7 +295,8 @@ class StandbyCopyTest {
                 Files.delete(disks.resolve("crashed.img"));
             }
         };
-        roundWithPause("put('x', b'2', M); os.rename('x', 't'); os.rename('y', 'x'); os.rename('t', 'y'); put('small', b'2')");
+        roundWithPause(
+                "put('x', b'2', M); os.rename('x', 't'); os.rename('y', 'x'); os.rename('t', 'y'); put('small', b'2')");
         assertThat(found).isEqualTo(Map.of(1L, Set.of(before), 2L, Set.of(described("from"))));
     }
 
@@ -281,9 +307,13 @@ class StandbyCopyTest {
         round();
         List<String> before = described("to");
         for (String disk : List.of("from", "to")) {
-            python(disks.resolve(disk), "os.posix_fallocate(os.open('ballast', os.O_CREAT | os.O_RDWR), 0, shutil.disk_usage('.').free - 25 * M)");
+            python(
+                    disks.resolve(disk),
+                    "os.posix_fallocate(os.open('ballast', os.O_CREAT | os.O_RDWR), 0, shutil.disk_usage('.').free - 25 * M)");
             assertThatThrownBy(() -> roundWithPause("put('db', noise(20 * M), 0)"))
-                    .isInstanceOfSatisfying(CopyRefusedException.class, refused -> assertThat(refused.isFull()).isEqualTo(disk.equals("to")));
+                    .isInstanceOfSatisfying(
+                            CopyRefusedException.class,
+                            refused -> assertThat(refused.isFull()).isEqualTo(disk.equals("to")));
             assertThat(described("to")).isEqualTo(before);
             assertThat(Files.getFileStore(disks.resolve(disk)).getUsableSpace()).isGreaterThan(24 << 20);
             Files.delete(disks.resolve(disk + "/ballast"));
@@ -299,7 +329,12 @@ class StandbyCopyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"rm -r a, false", "rm a/_data/*, false", "rm state, false", "echo x >> a/_data/db; rm a/_data/small, true"})
+    @CsvSource({
+        "rm -r a, false",
+        "rm a/_data/*, false",
+        "rm state, false",
+        "echo x >> a/_data/db; rm a/_data/small, true"
+    })
     void theNextRoundRepairsWhatSomebodyDidToTheStandby(String damage, boolean seemsWhole) throws Exception {
         disks("ext4", "ext4");
         python(data("a"), "put('db', noise(M)); put('small', b'1')");
@@ -324,10 +359,13 @@ class StandbyCopyTest {
                 try (var connection = Connection.open()) {
                     Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
                     Side.start(() -> wire.run(() -> attack(change, path, wire.out)));
-                    Side.start(() -> standby("to", afterStep).receive(++rounds, volumes, connection.target())).thread().join();
+                    Side.start(() -> standby("to", afterStep).receive(++rounds, volumes, connection.target()))
+                            .thread()
+                            .join();
                 }
                 assertThat(Copies.described(outside)).as(change + " " + path).isEqualTo(before);
-                assertThat(Files.getAttribute(outside.resolve("marker"), "unix:nlink")).isEqualTo(1);
+                assertThat(Files.getAttribute(outside.resolve("marker"), "unix:nlink"))
+                        .isEqualTo(1);
             }
         }
     }
@@ -339,7 +377,8 @@ class StandbyCopyTest {
             case LINK -> Entry.writePath(out, path);
             case PATCH -> out.write(new byte[17]);
             case CREATE, FINISH -> {
-                new Attributes(0100777, 7, 7, 0, 0, new Attributes.Device(0, 0), "", Map.of("trusted.a", new byte[1])).write(out);
+                new Attributes(0100777, 7, 7, 0, 0, new Attributes.Device(0, 0), "", Map.of("trusted.a", new byte[1]))
+                        .write(out);
                 out.write(new byte[change == Change.CREATE ? 1 : 16]);
             }
             case DELETE, SUMS, END -> {}
