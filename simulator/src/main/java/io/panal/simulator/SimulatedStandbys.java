@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-
-/// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own time, so
-/// that either machine can fail in between.
+/// A machine's standby copies. A round is captured on the source, arrives, and is reported, each at its own
+/// time, so that either machine can fail in between.
 final class SimulatedStandbys {
     private final World world;
     private final SimulatedMachine machine;
@@ -33,7 +32,8 @@ final class SimulatedStandbys {
     record Whole(SimulatedVolumes.Copy copy, long round, Instant capturedAt) {}
 
     /// @param later runs something after a delay, unless the daemon has ended by then
-    SimulatedStandbys(World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> later) {
+    SimulatedStandbys(
+            World world, SimulatedMachine machine, VolumeInvariants invariants, BiConsumer<Duration, Runnable> later) {
         this.world = world;
         this.machine = machine;
         this.invariants = invariants;
@@ -67,7 +67,9 @@ final class SimulatedStandbys {
             later.accept(delay, () -> capture(keep, delay));
         }
         return rounds.getOrDefault(round, Optional.empty())
-                .or(() -> has(order.volume(), keep.standby()) ? Optional.empty() : Optional.of(new VolumeReports.NoStandby(keep.standby())));
+                .or(() -> has(order.volume(), keep.standby())
+                        ? Optional.empty()
+                        : Optional.of(new VolumeReports.NoStandby(keep.standby())));
     }
 
     private Duration step() {
@@ -88,12 +90,17 @@ final class SimulatedStandbys {
         Map<String, Whole> journal = new TreeMap<>();
         for (VolumeOrder order : ordersOf(keep)) {
             source.send(order.name(), ownership -> ownership.standby().equals(Optional.of(allowed)), machine)
-                    .ifPresent(copy -> journal.put(order.volume() + keep.standby(), new Whole(copy, keep.round(), world.now())));
+                    .ifPresent(copy ->
+                            journal.put(order.volume() + keep.standby(), new Whole(copy, keep.round(), world.now())));
         }
         boolean isWhole = journal.size() == ordersOf(keep).size();
         later.accept(step(), () -> {
-            boolean commits = isWhole && !ordersOf(keep).isEmpty() && !journal.isEmpty()
-                    && journal.keySet().stream().flatMap(key -> Stream.ofNullable(copies.get(key))).allMatch(old -> old.round() <= keep.round());
+            boolean commits = isWhole
+                    && !ordersOf(keep).isEmpty()
+                    && !journal.isEmpty()
+                    && journal.keySet().stream()
+                            .flatMap(key -> Stream.ofNullable(copies.get(key)))
+                            .allMatch(old -> old.round() <= keep.round());
             if (commits) {
                 copies.putAll(journal);
             }
@@ -104,4 +111,3 @@ final class SimulatedStandbys {
         });
     }
 }
-

@@ -77,7 +77,7 @@ final class SimulatedVolumes {
     void daemonEnded() {
         orders = List.of();
         jobs.clear();
- standbys.daemonEnded();
+        standbys.daemonEnded();
         isWaking = false;
     }
 
@@ -87,7 +87,7 @@ final class SimulatedVolumes {
 
     void ordered(List<VolumeOrder> next) {
         orders = next;
- standbys.ordered(next);
+        standbys.ordered(next);
         round();
     }
 
@@ -157,7 +157,9 @@ final class SimulatedVolumes {
                         .map(Copy::epoch)
                         .orElse(0L),
                 held.filter(Copy::isFrozen).isPresent(),
-                order.role() instanceof VolumeOrder.Own owned && (arrived.containsKey(order.volume() + owned.arrival()) || standbys.has(order.volume(), owned.arrival())),
+                order.role() instanceof VolumeOrder.Own owned
+                        && (arrived.containsKey(order.volume() + owned.arrival())
+                                || standbys.has(order.volume(), owned.arrival())),
                 false,
                 false);
     }
@@ -165,13 +167,15 @@ final class SimulatedVolumes {
     private void round() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
-            Optional<VolumeReports.News> news =
-                    switch (order.role()) {
- case VolumeOrder.Receive receive -> receive(order, receive);
- case VolumeOrder.KeepStandby keep -> standbys.keep(order, keep);
- case VolumeOrder.DeleteStandby(String id) -> { var _ = standbys.remove(order.volume(), id); yield Optional.of(new VolumeReports.NoStandby(id)); }
- case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> follow(order);
-};
+            Optional<VolumeReports.News> news = switch (order.role()) {
+                case VolumeOrder.Receive receive -> receive(order, receive);
+                case VolumeOrder.KeepStandby keep -> standbys.keep(order, keep);
+                case VolumeOrder.DeleteStandby(String id) -> {
+                    var _ = standbys.remove(order.volume(), id);
+                    yield Optional.of(new VolumeReports.NoStandby(id));
+                }
+                case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> follow(order);
+            };
             news.ifPresent(latest -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), latest)));
             if (order.role() instanceof VolumeOrder.Own owner
                     && news.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
@@ -219,8 +223,10 @@ final class SimulatedVolumes {
             case INSTALL -> {
                 String arrival = ((VolumeOrder.Own) order.role()).arrival();
                 Optional<SimulatedStandbys.Whole> standby = standbys.remove(order.volume(), arrival);
-                Copy whole = standby.map(SimulatedStandbys.Whole::copy).orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
-                VolumeInvariants.Data data = standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
+                Copy whole = standby.map(SimulatedStandbys.Whole::copy)
+                        .orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
+                VolumeInvariants.Data data =
+                        standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
             }
             case SET_ASIDE, DELETE -> {
@@ -296,14 +302,20 @@ final class SimulatedVolumes {
     }
 
     private static boolean allows(VolumeOrder.Own ownership, VolumeOrder.Receive receive) {
-        return ownership.send().filter(send -> send.transfer().equals(receive.transfer()) && (send.isLast() || receive.phase() != Volume.Phase.FINISHING)).isPresent();
+        return ownership
+                .send()
+                .filter(send -> send.transfer().equals(receive.transfer())
+                        && (send.isLast() || receive.phase() != Volume.Phase.FINISHING))
+                .isPresent();
     }
 
     /// Unlike the daemon, this does not look for running containers, so that the invariants see it if the leader is
     /// wrong.
     Optional<Copy> send(String name, Predicate<VolumeOrder.Own> allows, SimulatedMachine to) {
         boolean isOrdered = orders.stream()
-                .anyMatch(order -> order.name().equals(name) && order.role() instanceof VolumeOrder.Own ownership && allows.test(ownership));
+                .anyMatch(order -> order.name().equals(name)
+                        && order.role() instanceof VolumeOrder.Own ownership
+                        && allows.test(ownership));
         boolean arrives = copy(name).isPresent()
                 && isOrdered
                 && network.reaches(to, machine)
@@ -311,4 +323,3 @@ final class SimulatedVolumes {
         return arrives ? copy(name) : Optional.empty();
     }
 }
-

@@ -76,7 +76,8 @@ final class VolumeInvariants {
     Data takenOver(String standby, SimulatedStandbys.Whole used) {
         Data previous = used.copy().data();
         if (!moments.computeIfAbsent(standby, _ -> used.capturedAt()).equals(used.capturedAt())) {
-            throw new InvariantViolation("a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
+            throw new InvariantViolation(
+                    "a task's volumes are of one moment: %s is of another".formatted(previous.volume()));
         }
         givenUp(previous.volume());
         var next = new Data(previous.volume(), beginnings.merge(previous.volume(), 1, Integer::sum));
@@ -99,7 +100,8 @@ final class VolumeInvariants {
                     .formatted(data.volume(), where, rows, all));
         }
         if (data.number() < newest.getOrDefault(data.volume(), 0)) {
-            throw new InvariantViolation("no task writes to a copy that a standby has replaced: one does to %s on %s".formatted(data.volume(), where));
+            throw new InvariantViolation("no task writes to a copy that a standby has replaced: one does to %s on %s"
+                    .formatted(data.volume(), where));
         }
         newest.replace(data.volume(), data.number());
         acknowledged.put(data, all + 1);
@@ -110,4 +112,3 @@ final class VolumeInvariants {
         return acknowledged.values().stream().mapToLong(Long::longValue).sum();
     }
 }
-

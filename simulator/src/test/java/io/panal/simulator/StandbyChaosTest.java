@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
-import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Standby;
 import io.panal.core.model.Volume;
@@ -93,23 +92,36 @@ class StandbyChaosTest {
                 }
                 pass(10_000);
             }
-            assertThat(isCalm(healedAt)).as("%s %s", ConvergenceChecks.open(swarm), swarm.view().volumes().all()).isTrue();
+            assertThat(isCalm(healedAt))
+                    .as(
+                            "%s %s",
+                            ConvergenceChecks.open(swarm),
+                            swarm.view().volumes().all())
+                    .isTrue();
             assertThat(swarm.volumeInvariants().rows()).isPositive();
             return swarm.volumeInvariants().moments().size();
         }
 
         private boolean isCalm(Instant since) {
-            return swarm.view().serviceNamed("db").isPresent() && ConvergenceChecks.open(swarm).isEmpty()
-                    && swarm.view().volumes().all().stream().allMatch(volume -> volume.nodes().size() == 2
-                            && volume.standby().flatMap(Standby::copy).filter(copy -> copy.at().isAfter(since)).isPresent());
+            return swarm.view().serviceNamed("db").isPresent()
+                    && ConvergenceChecks.open(swarm).isEmpty()
+                    && swarm.view().volumes().all().stream()
+                            .allMatch(volume -> volume.nodes().size() == 2
+                                    && volume.standby()
+                                            .flatMap(Standby::copy)
+                                            .filter(copy -> copy.at().isAfter(since))
+                                            .isPresent());
         }
 
         private void pass(int mostMilliseconds) {
             world.advance(Duration.ofMillis(chance.nextLong(mostMilliseconds)));
             Volume volume = user.volume("rows");
-            Instant moment = swarm.volumeInvariants().moments().get(volume.home().arrival());
+            Instant moment =
+                    swarm.volumeInvariants().moments().get(volume.home().arrival());
             if (moment != null && !drifts) {
-                assertThat(moment).isAfterOrEqualTo(volume.standbys().takeover().orElseThrow().copiedAt());
+                assertThat(moment)
+                        .isAfterOrEqualTo(
+                                volume.standbys().takeover().orElseThrow().copiedAt());
             }
         }
 
@@ -125,10 +137,20 @@ class StandbyChaosTest {
             switch (chance.nextInt(10)) {
                 case 0, 1 -> ask(deploy());
                 case 2 -> {
- if (!removes) { ask(user.move("rows", any(swarm.machines()))); }
- }
-                case 3, 4 -> ask(new Command.ChangeVolume("log", new VolumeRequest.TakeOver(world.freshName(), user.volume("log").home().epoch())));
-                case 5 -> { if (removes) { swarm.view().serviceNamed("db").ifPresent(this::createAgain); } }
+                    if (!removes) {
+                        ask(user.move("rows", any(swarm.machines())));
+                    }
+                }
+                case 3, 4 ->
+                    ask(new Command.ChangeVolume(
+                            "log",
+                            new VolumeRequest.TakeOver(
+                                    world.freshName(), user.volume("log").home().epoch())));
+                case 5 -> {
+                    if (removes) {
+                        swarm.view().serviceNamed("db").ifPresent(this::createAgain);
+                    }
+                }
                 default -> {}
             }
         }

@@ -3,10 +3,7 @@ package io.panal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
-import io.panal.core.model.Node;
-import io.panal.core.model.Problem;
 import io.panal.core.model.Standby;
-import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.util.List;
@@ -25,12 +22,16 @@ class StandbysTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
 
     private String deploy(String... mounts) {
-        return user.ask(user.deploy(VolumeUser.spec("db", "db", 1, WORKERS, mounts))).toString();
+        return user.ask(user.deploy(VolumeUser.spec("db", "db", 1, WORKERS, mounts)))
+                .toString();
     }
 
     private SimulatedMachine standby() {
         Standby standby = user.volume("rows").standby().orElseThrow();
-        return swarm.machines().stream().filter(machine -> machine.id().equals(standby.node())).findFirst().orElseThrow();
+        return swarm.machines().stream()
+                .filter(machine -> machine.id().equals(standby.node()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private String name(SimulatedMachine machine) {
@@ -49,11 +50,17 @@ class StandbysTest {
     }
 
     private String problems() {
-        return user.problems().stream().map(problem -> problem.severity().name() + " " + problem.cause() + " " + problem.cure()).toList().toString();
+        return user.problems().stream()
+                .map(problem -> problem.severity().name() + " " + problem.cause() + " " + problem.cure())
+                .toList()
+                .toString();
     }
 
     private int copies() {
-        return swarm.machines().stream().mapToInt(machine -> swarm.volumeInvariants().diskOf(machine.id()).standbys().count()).sum();
+        return swarm.machines().stream()
+                .mapToInt(machine ->
+                        swarm.volumeInvariants().diskOf(machine.id()).standbys().count())
+                .sum();
     }
 
     @Test
@@ -70,7 +77,8 @@ class StandbysTest {
         assertThat(user.places("db").getFirst()).contains("panal volume takeover");
         assertThat(panal(1, "volume takeover rows")).contains("stays as it was");
 
-        assertThat(panal(0, "volume takeover -f rows")).contains("has log, rows as of", "will be lost", "switch it off");
+        assertThat(panal(0, "volume takeover -f rows"))
+                .contains("has log, rows as of", "will be lost", "switch it off");
         assertThat(user.places("db")).containsExactly(second);
         pass(30);
         assertThat(user.volume("log").standby().flatMap(Standby::copy)).isPresent();
@@ -201,14 +209,22 @@ class StandbysTest {
     void membersArePausedOneAtATimeAndStillUpdated() {
         String mount = "m-{{.Task.Slot}},io.panal.volume.standby=5s";
         for (String image : List.of("db:1", "db:2")) {
-            swarm.await(swarm.managers().getFirst(), user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
+            swarm.await(
+                    swarm.managers().getFirst(),
+                    user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
             for (int second = 0; second < 90; second++) {
                 pass(1);
-                assertThat(swarm.view().volumes().all().stream().filter(volume -> volume.mayPause()
-                        && VolumeClaims.mounting(volume, swarm.view()).stream().anyMatch(task -> task.isDesired() && task.status().isReady()))).hasSizeLessThan(2);
+                assertThat(swarm.view().volumes().all().stream()
+                                .filter(volume -> volume.mayPause()
+                                        && VolumeClaims.mounting(volume, swarm.view()).stream()
+                                                .anyMatch(task -> task.isDesired()
+                                                        && task.status().isReady())))
+                        .hasSizeLessThan(2);
             }
         }
-        assertThat(user.live("db")).hasSize(3).allMatch(task -> swarm.view().revisionOf(task).imageName().equals("db:2"));
+        assertThat(user.live("db"))
+                .hasSize(3)
+                .allMatch(task -> swarm.view().revisionOf(task).imageName().equals("db:2"));
         assertThat(problems()).doesNotContain("late");
     }
 
@@ -222,7 +238,8 @@ class StandbysTest {
             """)
     void aPromiseThatCannotHoldIsRefused(int managers, int workers, int replicas, String labels, String reason) {
         var small = new VolumeUser(SimulatedSwarm.of(new World(1), managers, workers));
-        var spec = VolumeUser.spec("db", "db", replicas, workers == 0 ? "" : WORKERS, "rows,io.panal.volume.standby=" + labels);
+        var spec = VolumeUser.spec(
+                "db", "db", replicas, workers == 0 ? "" : WORKERS, "rows,io.panal.volume.standby=" + labels);
         assertThat(small.ask(small.deploy(spec)).toString()).contains(reason);
         assertThat(small.swarm().view().serviceNamed("db")).isEmpty();
     }
@@ -230,7 +247,9 @@ class StandbysTest {
     @Test
     void aStandbyWithoutRoomIsRefused() {
         deploy("rows");
-        swarm.machines().forEach(machine -> swarm.volumeInvariants().diskOf(machine.id()).leaveFree(0));
+        swarm.machines()
+                .forEach(
+                        machine -> swarm.volumeInvariants().diskOf(machine.id()).leaveFree(0));
         pass(1);
         assertThat(deploy(MANUAL)).contains("no suitable second node has room");
     }
@@ -247,9 +266,10 @@ class StandbysTest {
     @Test
     void aServiceTakesANewImageWhileNoSecondNodeIsUp() {
         deploy(MANUAL);
-        swarm.machines().subList(3, 6).stream().filter(machine -> !machine.equals(user.ownerOf("rows"))).forEach(swarm::crash);
+        swarm.machines().subList(3, 6).stream()
+                .filter(machine -> !machine.equals(user.ownerOf("rows")))
+                .forEach(swarm::crash);
         pass(30);
         panal(0, "service update --no-resolve-image --image db:2 db");
     }
 }
-

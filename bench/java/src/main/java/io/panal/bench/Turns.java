@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /// What the leader's turns cost in processor time, without log, links and nodes.
 ///
-/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network`, `what-if` or `lists` with `NODES SERVICES TASKS_OF_EACH`
+/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network`, `what-if` or `lists`
+/// with `NODES SERVICES TASKS_OF_EACH`
 public final class Turns {
     private static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"net\"}],";
     private static final String NOWHERE = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";

@@ -55,9 +55,8 @@ final class TransferWatch {
                 this::look,
                 INTERRUPTED,
                 () -> session.err()
-                        .println(
-                                "\nThe %s continues in the background. `panal volume ls` shows it%s."
-                                        .formatted(kind, cancel)));
+                        .println("\nThe %s continues in the background. `panal volume ls` shows it%s."
+                                .formatted(kind, cancel)));
     }
 
     private boolean look() throws CommandFailure {

@@ -28,7 +28,8 @@ final class VolumeList implements Subcommand.Action {
             CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display volume names\n",
             CommandUsage.Arity.NONE);
 
-    private static final String TABLE = "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}";
+    private static final String TABLE =
+            "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}";
     private static final ListKind LISTING = new ListKind(
             "*volume.volumeContext",
             TABLE,
@@ -46,7 +47,9 @@ final class VolumeList implements Subcommand.Action {
                     "LastBackup",
                     "LAST BACKUP",
                     "Proven",
-                    "PROVEN", "Standby", "STANDBY",
+                    "PROVEN",
+                    "Standby",
+                    "STANDBY",
                     "Epoch",
                     "EPOCH"));
 

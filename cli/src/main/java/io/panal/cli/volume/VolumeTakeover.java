@@ -3,24 +3,18 @@ package io.panal.cli.volume;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Confirmation;
-import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
-import io.panal.client.progress.Watch;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
 import io.panal.core.text.Durations;
-import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /// `volume takeover`.
@@ -53,7 +47,9 @@ final class VolumeTakeover {
                 throw CommandFailure.because("volume %s stays as it was".formatted(name));
             }
         }
-        new TransferWatch(session, name, Set.of(begin(volume, session)), TransferWatch.TAKEOVER, arguments.isOn("quiet")).await();
+        new TransferWatch(
+                        session, name, Set.of(begin(volume, session)), TransferWatch.TAKEOVER, arguments.isOn("quiet"))
+                .await();
         return 0;
     }
 
@@ -63,7 +59,8 @@ final class VolumeTakeover {
 
     /// @return the id of its outcome
     static String begin(JsonObject volume, Session session) throws CommandFailure, IOException {
-        RequestPath path = RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
+        RequestPath path =
+                RequestPath.of(Operation.VOLUME_TAKEOVER, volume.text("Name")).with("version", volume.number("Epoch"));
         return session.engine().post(path, null).text("ID");
     }
 
@@ -78,16 +75,25 @@ final class VolumeTakeover {
         String lines = """
                 The standby on %s has %s as of %s (%s ago).
                 What %s has written since then will be lost%s.
-                """.formatted(standby.text("Hostname"), String.join(", ", standby.texts("Volumes")),
-                        copiedAt.truncatedTo(ChronoUnit.SECONDS), age(standby, now), owner, span);
+                """.formatted(
+                        standby.text("Hostname"),
+                        String.join(", ", standby.texts("Volumes")),
+                        copiedAt.truncatedTo(ChronoUnit.SECONDS),
+                        age(standby, now),
+                        owner,
+                        span);
         return standby.isTrue("IsFenced") || !standby.has("LostAt")
                 ? lines
-                : lines + "WARNING! If %s is only cut off, its tasks still run: switch it off first.\n".formatted(owner);
+                : lines
+                        + "WARNING! If %s is only cut off, its tasks still run: switch it off first.\n"
+                                .formatted(owner);
     }
 
     /// The age of a standby's copy, such as `14 s` or `3 hours`.
     static String age(JsonObject standby, Instant now) {
-        long seconds = Math.max(0, Duration.between(Instant.parse(standby.text("CopiedAt")), now).toSeconds());
+        long seconds = Math.max(
+                0,
+                Duration.between(Instant.parse(standby.text("CopiedAt")), now).toSeconds());
         return seconds < 180 ? seconds + " s" : Durations.human(seconds).toLowerCase(Locale.ROOT);
     }
 }

@@ -61,8 +61,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
 
     /// Another node may fetch rounds of the volume. Volumes with the same standby are captured at one moment.
     ///
-    /// @param round the number of the round for which the tasks may be paused; 0 while they must not be, because no
-    ///     round runs or a disruption budget forbids it. May change during a round
+    /// @param round the number of the round for which the tasks may be paused; 0 while they must not be,
+    ///     because no round runs or a disruption budget forbids it. May change during a round
     public record ServeStandby(String standby, Id<Node> to, long round) {}
 
     /// The node keeps a standby copy, in the place of a transfer's copy with the same id. All orders with the same

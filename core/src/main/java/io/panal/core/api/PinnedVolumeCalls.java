@@ -125,12 +125,23 @@ final class PinnedVolumeCalls {
                 .put("IsFenced", Takeovers.unfenced(group, view).isEmpty())
                 .put("Refusal", Takeovers.refusal(group.origin(), view).orElse(""))
                 .put("Obstacle", Takeovers.obstacle(group, view).orElse(""))
-                .put("Error", group.standby().flatMap(Standby::failure).map(Standby.Failure::reason).orElse(""))
-                .set("Volumes", Codec.JSON.tree(group.volumes().stream().map(Volume::name).toList()));
-        group.copy().ifPresent(copy -> node.put("RoundMilliseconds", copy.took().toMillis())
-                .put("PauseMilliseconds", copy.pause().toMillis())
-                .set("CopiedAt", Codec.JSON.tree(copy.at())));
-        group.standby().flatMap(Standby::outage).ifPresent(outage -> node.set("LostAt", Codec.JSON.tree(outage.since())));
+                .put(
+                        "Error",
+                        group.standby()
+                                .flatMap(Standby::failure)
+                                .map(Standby.Failure::reason)
+                                .orElse(""))
+                .set(
+                        "Volumes",
+                        Codec.JSON.tree(
+                                group.volumes().stream().map(Volume::name).toList()));
+        group.copy()
+                .ifPresent(copy -> node.put("RoundMilliseconds", copy.took().toMillis())
+                        .put("PauseMilliseconds", copy.pause().toMillis())
+                        .set("CopiedAt", Codec.JSON.tree(copy.at())));
+        group.standby()
+                .flatMap(Standby::outage)
+                .ifPresent(outage -> node.set("LostAt", Codec.JSON.tree(outage.since())));
     }
 
     /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same

@@ -2,9 +2,9 @@ package io.panal.core.health;
 
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.volumes.Takeovers;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
-import io.panal.core.model.Condition;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -23,7 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-
 
 /// Standbys that are missing, late or too costly, and those that have taken over.
 final class StandbyProblems {
@@ -50,7 +49,8 @@ final class StandbyProblems {
         List<Problem> found = new ArrayList<>();
         for (Volume volume : seen.view().volumes().all()) {
             var object = new Problem.Subject("volume", volume.id().value(), volume.name());
-            volume.standbys().takeover()
+            volume.standbys()
+                    .takeover()
                     .filter(last -> !seen.hasLasted(last.at(), TAKEOVER_RETENTION))
                     .ifPresent(last -> found.add(Problem.of(object, takeover(volume, last, seen))));
             StandbyGroup.of(volume, seen.view())
@@ -76,7 +76,8 @@ final class StandbyProblems {
     /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
     static Optional<String> cureOfLoss(Volume volume, Observation seen) {
         View view = seen.view();
-        Optional<StandbyGroup> found = StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
+        Optional<StandbyGroup> found =
+                StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -89,15 +90,21 @@ final class StandbyProblems {
         }
         String when = Takeovers.rebootWait(group).isZero()
                 ? "once the node's lease has ended"
-                : "unless the node is back within %d minutes".formatted(Takeovers.rebootWait(group).toMinutes());
-        return Optional.of(cure + Takeovers.obstacleToAuto(group, view, seen.now().plus(seen.ahead()))
-                .map(". That does not happen by itself, because %s"::formatted)
-                .orElse(". If a task needs it, that happens by itself " + when));
+                : "unless the node is back within %d minutes"
+                        .formatted(Takeovers.rebootWait(group).toMinutes());
+        return Optional.of(cure
+                + Takeovers.obstacleToAuto(group, view, seen.now().plus(seen.ahead()))
+                        .map(". That does not happen by itself, because %s"::formatted)
+                        .orElse(". If a task needs it, that happens by itself " + when));
     }
 
     private List<Problem> all(Problem.Subject object) {
-        Optional<Node> missed = group.standby().map(Standby::node).flatMap(seen.view().nodes()::find).filter(NodeProblems::isMissed);
-        Optional<Condition> readiness = group.standby().isEmpty() ? missing() : unfit().or(this::late).or(this::withoutImage);
+        Optional<Node> missed = group.standby()
+                .map(Standby::node)
+                .flatMap(seen.view().nodes()::find)
+                .filter(NodeProblems::isMissed);
+        Optional<Condition> readiness =
+                group.standby().isEmpty() ? missing() : unfit().or(this::late).or(this::withoutImage);
         return Stream.concat(
                         readiness.map(what -> Problem.of(object, what).following(missed)).stream(),
                         Stream.of(group.copy().flatMap(this::cost), unfenced())
@@ -110,19 +117,25 @@ final class StandbyProblems {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
-        boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view()).isPresent();
+        boolean isSuited = Destinations.forStandby(group.group(), node -> !node.equals(group.owner()), seen.view())
+                .isPresent();
         return Optional.of(warning(
                 "standby",
                 group.origin().meta().updatedAt(),
                 isSuited
-                        ? "is missing: no suitable node has room for %s, or a node's release is too old".formatted(Sizes.decimal(group.sizeBytes()))
+                        ? "is missing: no suitable node has room for %s, or a node's release is too old"
+                                .formatted(Sizes.decimal(group.sizeBytes()))
                         : "is missing: no second node suits its services",
-                isSuited ? "free a disk, or upgrade all nodes" : "start or add a node, or change the services' constraints or reservations"));
+                isSuited
+                        ? "free a disk, or upgrade all nodes"
+                        : "start or add a node, or change the services' constraints or reservations"));
     }
 
     private Optional<Condition> unfit() {
         Standby standby = group.standby().orElseThrow();
-        return seen.view().nodes().find(standby.node())
+        return seen.view()
+                .nodes()
+                .find(standby.node())
                 .flatMap(node -> Destinations.obstacle(group.group(), node, seen.view()))
                 .map(reason -> warning(
                         "standby",
@@ -132,8 +145,13 @@ final class StandbyProblems {
     }
 
     private Optional<Condition> withoutImage() {
-        return group.copy().filter(copy -> !copy.notice().isEmpty()).map(copy -> warning(
-                "standby", copy.at(), "could not take over: " + copy.notice().replace("`", ""), "push the image to a registry that its node reaches"));
+        return group.copy()
+                .filter(copy -> !copy.notice().isEmpty())
+                .map(copy -> warning(
+                        "standby",
+                        copy.at(),
+                        "could not take over: " + copy.notice().replace("`", ""),
+                        "push the image to a registry that its node reaches"));
     }
 
     /// A copy is late when a whole round is missing.
@@ -145,44 +163,66 @@ final class StandbyProblems {
         Duration limit = copiedAt.isPresent()
                 ? group.interval().plus(Collections.max(List.of(group.interval(), GRACE)))
                 : FIRST_COPY_GRACE.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND);
-        boolean keepsFailing = failure.filter(first -> seen.hasLasted(first.since(), GRACE)).isPresent();
+        boolean keepsFailing =
+                failure.filter(first -> seen.hasLasted(first.since(), GRACE)).isPresent();
         if (!keepsFailing && !seen.hasLasted(since, limit)) {
             return Optional.empty();
         }
-        String state = "on %s is late, and has %s".formatted(
-                VolumeWaits.hostname(standby.node(), seen.view()),
-                copiedAt.map(at -> "the data of " + shown(at, seen)).orElse("no whole copy"));
+        String state = "on %s is late, and has %s"
+                .formatted(
+                        VolumeWaits.hostname(standby.node(), seen.view()),
+                        copiedAt.map(at -> "the data of " + shown(at, seen)).orElse("no whole copy"));
         if (failure.isPresent()) {
-            return Optional.of(warning("standby", failure.get().since(), state + ": " + failure.get().reason(),
+            return Optional.of(warning(
+                    "standby",
+                    failure.get().since(),
+                    state + ": " + failure.get().reason(),
                     "remove that cause; the next round follows by itself"));
         }
-        return Optional.of(group.isRunning()
-                ? warning("standby", since.plus(limit), state + ": its round still runs",
-                        "check both nodes' disks and the network between them, or raise " + Label.VOLUME_STANDBY)
-                : warning("standby", since.plus(limit), state + ": a move or a disruption budget holds its round back",
-                        "wait for the move, or bring the service's missing members back"));
+        return Optional.of(
+                group.isRunning()
+                        ? warning(
+                                "standby",
+                                since.plus(limit),
+                                state + ": its round still runs",
+                                "check both nodes' disks and the network between them, or raise "
+                                        + Label.VOLUME_STANDBY)
+                        : warning(
+                                "standby",
+                                since.plus(limit),
+                                state + ": a move or a disruption budget holds its round back",
+                                "wait for the move, or bring the service's missing members back"));
     }
 
     private Optional<Condition> cost(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
-        String cure = "raise %s, put the volumes on btrfs, or let the database replicate itself".formatted(Label.VOLUME_STANDBY);
+        String cure = "raise %s, put the volumes on btrfs, or let the database replicate itself"
+                .formatted(Label.VOLUME_STANDBY);
         if (copy.pause().multipliedBy(10).compareTo(group.interval()) > 0) {
             String cause = "pauses its services for %s, more than a tenth of its interval of %d s"
-                    .formatted(Durations.format(copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()), interval);
+                    .formatted(
+                            Durations.format(
+                                    copy.pause().truncatedTo(ChronoUnit.MILLIS).toNanos()),
+                            interval);
             return Optional.of(warning("pause", copy.at(), cause, cure));
         }
-        String cause = "takes %d s for a round, more than its interval of %d s".formatted(copy.took().toSeconds() + 1, interval);
+        String cause = "takes %d s for a round, more than its interval of %d s"
+                .formatted(copy.took().toSeconds() + 1, interval);
         return copy.took().compareTo(group.interval()) > 0
                 ? Optional.of(warning("pause", copy.at(), cause, cure))
                 : Optional.empty();
     }
 
     private Optional<Condition> unfenced() {
-        if (!group.isAutomatic() || group.group().services().stream().allMatch(service -> service.spec().isFenced())) {
+        if (!group.isAutomatic()
+                || group.group().services().stream()
+                        .allMatch(service -> service.spec().isFenced())) {
             return Optional.empty();
         }
         return Takeovers.unfenced(group, seen.view())
-                .map(reason -> warning("fence", group.origin().meta().updatedAt(),
+                .map(reason -> warning(
+                        "fence",
+                        group.origin().meta().updatedAt(),
                         "would not take over by itself: " + reason,
                         "give that service the label %s=true".formatted(Label.FENCE)));
     }

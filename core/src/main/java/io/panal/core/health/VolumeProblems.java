@@ -62,7 +62,10 @@ final class VolumeProblems {
         if (owner.get().isDown()) {
             return unusable(
                     "is on %s, which is down",
-                    StandbyProblems.cureOfLoss(volume, seen).map("start the node; or %s"::formatted).orElse("start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
+                    StandbyProblems.cureOfLoss(volume, seen)
+                            .map("start the node; or %s"::formatted)
+                            .orElse(
+                                    "start the node; if it is lost for good, see \"Recover from a lost node\" in the manual"));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusable(

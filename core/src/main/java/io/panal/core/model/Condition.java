@@ -127,6 +127,8 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         /// Bring the node back, [move the volume](../guides/move-a-volume.md), or
         /// [restore it on another node](../guides/lost-node.md).
         ///
+        /// Or a [standby](standby.md#problems) is missing, late or too costly, or has taken over.
+        ///
         /// Or another file system than the data root's, which a container mounts, does not answer. If the
         /// container may write to it, it is also named when it is frozen, 95 % full or read-only.
         VOLUMES,

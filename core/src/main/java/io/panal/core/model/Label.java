@@ -101,8 +101,8 @@ public interface Label {
     Setting<Integer> MAX_UNAVAILABLE =
             label("max-unavailable", LIMIT.withExample("1"), DEPLOYER, SERVICE).visible();
 
-    /// A slot never has two tasks that act: a node that loses the leader ends the task before its successor starts.
-    /// Without a quorum of managers, [fenced](fence.md) tasks stop.
+    /// A slot never has two tasks that act: a node that loses the leader ends the task before its successor
+    /// starts. Without a quorum of managers, [fenced](fence.md) tasks stop.
     Setting<Boolean> FENCE =
             label("fence", BOOLEAN, DEPLOYER, SERVICE).orElse("false").visible();
 
@@ -149,8 +149,8 @@ public interface Label {
             .orElse("manual")
             .visible()
             .needs(VOLUME_STANDBY);
-    /// The standby takes over by itself only if its copy is at most this old. The default is five intervals, and at
-    /// least five minutes.
+    /// The standby takes over by itself only if its copy is at most this old. The default is five intervals,
+    /// and at least five minutes.
     Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", DELAY.withExample("5m"), DEPLOYER, VOLUME)
             .visible()
             .needs(VOLUME_TAKEOVER);

@@ -16,8 +16,9 @@ public final class LabelErrors {
     /// These concern one service's tasks. All other labels of a mount concern the volume itself.
     private static final List<String> OF_MOUNT = List.of(Label.VOLUME_PIN.key(), Label.VOLUME_WRITERS.key());
 
-    private static final String NOT_PINNED = "only a pinned volume %s, and this service does not pin it: use a named local"
-            + " volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name";
+    private static final String NOT_PINNED =
+            "only a pinned volume %s, and this service does not pin it: use a named local"
+                    + " volume without driver_opts or pin=false, and one replica or {{.Task.Slot}} in the name";
 
     private LabelErrors() {}
 
@@ -55,10 +56,7 @@ public final class LabelErrors {
             Setting<?> promise =
                     settings.find(Label.BACKUP_SCHEDULE).isPresent() ? Label.BACKUP_SCHEDULE : Label.BACKUP_VERIFY;
             if (settings.find(promise).isPresent() && !isPinned(mount, spec)) {
-                errors.add(new LabelError(
-                        part,
-                        promise.key(),
-                        NOT_PINNED.formatted("is backed up")));
+                errors.add(new LabelError(part, promise.key(), NOT_PINNED.formatted("is backed up")));
             }
             if (settings.find(Label.VOLUME_STANDBY).isPresent() && !mount.readOnly() && !isPinned(mount, spec)) {
                 errors.add(new LabelError(part, Label.VOLUME_STANDBY.key(), NOT_PINNED.formatted("has a standby")));

@@ -52,7 +52,8 @@ public record Standby(
     /// A standby that has no copy yet.
     public static Standby on(Id<Node> node, String id, String origin, Instant now) {
         var none = new Round(0, now, false);
-        return new Standby(id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new Standby(
+                id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public boolean isIn(long number) {
@@ -70,7 +71,8 @@ public record Standby(
                 round.number(),
                 round.startedAt().plus(within(capturedAfter, took)),
                 copy.isEmpty() ? Duration.ZERO : took,
-                within(pause, took), notice);
+                within(pause, took),
+                notice);
         return ended(Optional.of(next), Optional.empty());
     }
 

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /// All standbys of a volume.
 ///
-/// @param previous those that get no more rounds, the newest first. One keeps its copy until the current standby has
-///     one; its node then deletes it
+/// @param previous those that get no more rounds, the newest first. One keeps its copy until the current
+///     standby has one; its node then deletes it
 /// @param takeover the last one
 @Since("0.3.0")
 public record Standbys(Optional<Standby> current, List<Standby> previous, Optional<Standby.Takeover> takeover) {
@@ -46,7 +46,9 @@ public record Standbys(Optional<Standby> current, List<Standby> previous, Option
     /// These standbys are gone.
     public Standbys without(Predicate<Standby> which) {
         return new Standbys(
-                current.filter(which.negate()), previous.stream().filter(which.negate()).toList(), takeover);
+                current.filter(which.negate()),
+                previous.stream().filter(which.negate()).toList(),
+                takeover);
     }
 
     /// The volume has a new epoch.

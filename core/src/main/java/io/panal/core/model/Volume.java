@@ -349,7 +349,8 @@ public record Volume(
 
     /// Whether its owner may pause its tasks at any moment.
     public boolean mayPause() {
-        return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent() || runningRound().isPresent();
+        return pausingBackup().filter(run -> !run.awaitsBudget()).isPresent()
+                || runningRound().isPresent();
     }
 
     /// The nodes that get orders about it: its owner, former owners, a transfer's target, and those of standbys.
@@ -357,7 +358,8 @@ public record Volume(
         return Stream.of(
                         owner().stream(),
                         home.former().stream().map(PreviousOwner::node),
-                        transfer().stream().map(Transfer::target), standbys().all().map(Standby::node))
+                        transfer().stream().map(Transfer::target),
+                        standbys().all().map(Standby::node))
                 .flatMap(each -> each)
                 .distinct()
                 .toList();
@@ -396,11 +398,17 @@ public record Volume(
                 now, used.copy().orElseThrow().at(), home.hostname(), target.hostname(), request.isEmpty());
         return at(home.next(Optional.of(target), used.id(), false), condition.sizeBytes())
                 .withStandbys(new Standbys(Optional.empty(), standbys().previous(), Optional.of(takeover)))
-                .transferEnded(new Outcome(request.isEmpty() ? used.id() : request, now, "", target.id().value()));
+                .transferEnded(new Outcome(
+                        request.isEmpty() ? used.id() : request,
+                        now,
+                        "",
+                        target.id().value()));
     }
 
     private Volume at(Home next, long sizeBytes) {
-        return withHome(next).withCondition(new Condition(State.EXPECTED, sizeBytes, "")).withStandbys(standbys().following(next.node(), false));
+        return withHome(next)
+                .withCondition(new Condition(State.EXPECTED, sizeBytes, ""))
+                .withStandbys(standbys().following(next.node(), false));
     }
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-
 /// Volumes that have one standby together, because tasks mount several of them. The strictest label of any counts
 /// for all.
 ///
@@ -29,7 +28,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         if (!mayHaveOne || volume.owner().isEmpty() || volume.condition().state() == Volume.State.REMOVING) {
             return Optional.empty();
         }
-        VolumeClaims.Group group = isIdle(volume, view) ? idleGroup(volume, view) : VolumeClaims.group(volume.name(), view);
+        VolumeClaims.Group group =
+                isIdle(volume, view) ? idleGroup(volume, view) : VolumeClaims.group(volume.name(), view);
         List<Volume> volumes = group.volumes(view).stream()
                 .filter(other -> other.owner().equals(volume.owner()))
                 .toList();
@@ -40,7 +40,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     }
 
     private static boolean isIdle(Volume volume, View view) {
-        return volume.standby().isPresent() && view.mounts().usersOf(volume.name()).isEmpty();
+        return volume.standby().isPresent()
+                && view.mounts().usersOf(volume.name()).isEmpty();
     }
 
     /// Volumes stay together after their services were removed, because the stack may be deployed again.
@@ -69,7 +70,8 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     /// The standby that belongs to this group. A volume that has just joined it may still have another.
     public Optional<Standby> standby() {
         return volumes.stream()
-                .flatMap(volume -> volume.standby().filter(standby -> standby.origin().equals(volume.name())).stream())
+                .flatMap(volume ->
+                        volume.standby().filter(standby -> standby.origin().equals(volume.name())).stream())
                 .findFirst();
     }
 
@@ -102,7 +104,9 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     }
 
     public long sizeBytes() {
-        return volumes.stream().mapToLong(volume -> volume.condition().sizeBytes()).sum();
+        return volumes.stream()
+                .mapToLong(volume -> volume.condition().sizeBytes())
+                .sum();
     }
 
     /// Whether the owner is down, or was removed from the swarm.

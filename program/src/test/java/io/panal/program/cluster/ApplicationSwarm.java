@@ -45,12 +45,12 @@ record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoClos
         Path file = Path.of("../examples/apps", application, "compose.yaml")
                 .toAbsolutePath()
                 .normalize();
-        List<String> words = new ArrayList<>(List.of("stack", "deploy", stack, "--timeout", "8m", "-c", file.toString()));
+        List<String> words =
+                new ArrayList<>(List.of("stack", "deploy", stack, "--timeout", "8m", "-c", file.toString()));
         for (String override : overrides) {
             words.addAll(List.of("-c", file.resolveSibling(override).toString()));
         }
-        Place.here(environment, words)
-                .must();
+        Place.here(environment, words).must();
     }
 
     /// The nodes on which a service's wanted tasks run.

@@ -125,7 +125,11 @@ class ManualIT {
     @Test
     @Order(0)
     void aStandbyTakesOverAndTheLastRowIsRescued() throws IOException {
-        follow("guides/standby.md", this::awaitFreshStandby, () -> place.machine("kill", "server-3").must(), () -> place.machine("start", "server-3").must());
+        follow(
+                "guides/standby.md",
+                this::awaitFreshStandby,
+                () -> place.machine("kill", "server-3").must(),
+                () -> place.machine("start", "server-3").must());
         Eventually.asserted(() -> assertThat(manager("volume", "ls", "-q")).isEmpty());
     }
 

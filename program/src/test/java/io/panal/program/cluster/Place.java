@@ -222,7 +222,9 @@ final class Place implements AutoCloseable {
     void awaitStandby(String manager, String volume) {
         Instant now = Instant.now();
         Eventually.asserted(() -> {
-            String at = panal(manager, "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume).out().strip();
+            String at = panal(manager, "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume)
+                    .out()
+                    .strip();
             assertThat(at).endsWith("Z");
             assertThat(Instant.parse(at)).isAfter(now);
         });

@@ -211,7 +211,9 @@ class WordPressIT {
         volumes.forEach(volume -> swarm.place().awaitStandby("one", volume));
 
         swarm.place().machine("kill", "three").must();
-        Eventually.asserted(() -> assertThat(swarm.place().panal("one", "volume", "ls", "--format", "{{.Node}}").out())
+        Eventually.asserted(() -> assertThat(swarm.place()
+                        .panal("one", "volume", "ls", "--format", "{{.Node}}")
+                        .out())
                 .hasLineCount(2)
                 .doesNotContain("three"));
         client.awaitRows();

@@ -362,7 +362,12 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// @param unordered gets a report for each of them that is a copy of a pinned volume
     private Map<String, Volume.Content> unclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
-        Set<Id<Volume>> ordered = present.stream().map(VolumeOrder::volume).collect(Collectors.toSet());
+        // A restored swarm may take this node for the standby of a volume that it has taken over since.
+        Set<Id<Volume>> ordered = present.stream()
+                .filter(order -> !(order.role() instanceof VolumeOrder.KeepStandby
+                        || order.role() instanceof VolumeOrder.DeleteStandby))
+                .map(VolumeOrder::volume)
+                .collect(Collectors.toSet());
         Map<String, Volume.Content> found = new TreeMap<>();
         try {
             for (String name : copies.named()) {

@@ -38,7 +38,15 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
     /// @param isFit whether it could take over if the volume's node were lost
     /// @param takeoverEpoch the volume's epoch if a user may let it take over now; otherwise 0
     /// @param trouble why it could not take over, or why its last round has failed
-    public record Standby(String node, String hostname, String copiedAt, long intervalSeconds, boolean isAutomatic, boolean isFit, long takeoverEpoch, String trouble) {}
+    public record Standby(
+            String node,
+            String hostname,
+            String copiedAt,
+            long intervalSeconds,
+            boolean isAutomatic,
+            boolean isFit,
+            long takeoverEpoch,
+            String trouble) {}
 
     /// @param current a move or a restore
     public record Moves(
@@ -93,13 +101,19 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
                         labels.getOrDefault(Label.VOLUME_MOVE.key(), "").equals("drain"),
                         volume.has("Transfer") ? transfer(volume.tree("Transfer")) : null,
                         outcome(volume.tree("LastTransfer"), isReader)),
-                backups(volume, isReader), volume.has("Standby") ? standby(volume, isReader) : null);
+                backups(volume, isReader),
+                volume.has("Standby") ? standby(volume, isReader) : null);
     }
 
     private static Standby standby(JsonObject volume, boolean isReader) {
         JsonObject standby = volume.tree("Standby");
-        return new Standby(standby.text("NodeID"), standby.text("Hostname"), standby.text("CopiedAt"), standby.number("IntervalSeconds"),
-                standby.isTrue("IsAutomatic"), standby.text("Obstacle").isEmpty(),
+        return new Standby(
+                standby.text("NodeID"),
+                standby.text("Hostname"),
+                standby.text("CopiedAt"),
+                standby.number("IntervalSeconds"),
+                standby.isTrue("IsAutomatic"),
+                standby.text("Obstacle").isEmpty(),
                 standby.text("Refusal").isEmpty() ? volume.number("Epoch") : 0,
                 isReader ? "" : standby.text(standby.text("Error").isEmpty() ? "Obstacle" : "Error"));
     }

@@ -48,7 +48,8 @@ public final class Repetition {
                     case VolumeRequest.Move _,
                             VolumeRequest.Restore _,
                             VolumeRequest.BackUp _,
-                            VolumeRequest.Verify _, VolumeRequest.TakeOver _,
+                            VolumeRequest.Verify _,
+                            VolumeRequest.TakeOver _,
                             VolumeRequest.Adopt _ -> true;
                     case VolumeRequest.Cancel _, VolumeRequest.Forget _, VolumeRequest.Remove _ -> false;
                 };

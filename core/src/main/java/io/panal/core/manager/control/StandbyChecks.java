@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-
 /// Refuses a standby that the swarm could not keep.
 ///
 /// Only what a request changes is judged: a service must take a new image also while its second node is away.
@@ -51,13 +50,17 @@ final class StandbyChecks {
             VolumeSettings stored = VolumeSettings.of(view.volumeNamed(use.name())
                     .map(Volume::labels)
                     .orElseGet(() -> VolumeClaims.labels(use.name(), turn.view())));
-            boolean isLost = view.volumeNamed(use.name()).flatMap(known -> StandbyGroup.of(known, view))
-                    .filter(group -> group.isLost(view)).isPresent();
+            boolean isLost = view.volumeNamed(use.name())
+                    .flatMap(known -> StandbyGroup.of(known, view))
+                    .filter(group -> group.isLost(view))
+                    .isPresent();
             Optional<String> reason = tooShort(use.name(), asked, stored, view)
                     .or(() -> stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost)
                             ? noPlace(use.name(), view, disks)
                             : Optional.empty())
-                    .or(() -> asked.takesOverByItself() && !stored.takesOverByItself() ? fewManagers(view) : Optional.empty());
+                    .or(() -> asked.takesOverByItself() && !stored.takesOverByItself()
+                            ? fewManagers(view)
+                            : Optional.empty());
             if (reason.isPresent()) {
                 return Optional.of("volume %s: %s".formatted(use.name(), reason.get()));
             }
@@ -72,7 +75,8 @@ final class StandbyChecks {
     /// The first slot stands for all.
     private static List<VolumeUse> uses(Service service) {
         return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
-                .filter(use -> use.isPinned() && VolumeSettings.of(use.labels()).standbyInterval().isPresent())
+                .filter(use -> use.isPinned()
+                        && VolumeSettings.of(use.labels()).standbyInterval().isPresent())
                 .toList();
     }
 
@@ -80,20 +84,25 @@ final class StandbyChecks {
         TaskSpec spec = service.spec().taskTemplate();
         return List.of(
                 Constraint.of(spec),
-                spec.resources().flatMap(TaskSpec.ResourceRequirements::reservations).orElse(TaskSpec.Resources.NONE));
+                spec.resources()
+                        .flatMap(TaskSpec.ResourceRequirements::reservations)
+                        .orElse(TaskSpec.Resources.NONE));
     }
 
     private static Optional<String> tooShort(String name, VolumeSettings asked, VolumeSettings stored, View view) {
         Duration interval = asked.standbyInterval().orElseThrow();
-        if (stored.standbyInterval().filter(before -> before.compareTo(interval) <= 0).isPresent()) {
+        if (stored.standbyInterval()
+                .filter(before -> before.compareTo(interval) <= 0)
+                .isPresent()) {
             return Optional.empty();
         }
         return view.volumeNamed(name)
                 .flatMap(Volume::standby)
                 .flatMap(Standby::copy)
                 .filter(copy -> copy.took().compareTo(interval) > 0)
-                .map(copy -> "the last round of its standby took %d s, so the interval cannot be %d s: choose a longer one"
-                        .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
+                .map(copy ->
+                        "the last round of its standby took %d s, so the interval cannot be %d s: choose a longer one"
+                                .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
     }
 
     private static Optional<String> noPlace(String name, View view, UnclaimedVolumes disks) {
@@ -118,10 +127,12 @@ final class StandbyChecks {
                 .filter(volume -> volume.standby().isEmpty())
                 .mapToLong(volume -> volume.condition().sizeBytes())
                 .sum();
-        return Destinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view).isPresent()
+        return Destinations.forStandby(group, isSecond.and(node -> disks.hasRoom(node, bytes)), view)
+                        .isPresent()
                 ? Optional.empty()
-                : Optional.of("no suitable second node has room for a standby of %s: free a disk, add a node, or remove the label %s"
-                        .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
+                : Optional.of(
+                        "no suitable second node has room for a standby of %s: free a disk, add a node, or remove the label %s"
+                                .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
     }
 
     private static Optional<String> fewManagers(View view) {
@@ -140,16 +151,18 @@ final class StandbyChecks {
         for (VolumeUse use : uses) {
             VolumeSettings settings = VolumeSettings.of(use.labels());
             Duration usual = settings.standbyInterval().orElseThrow().plusMinutes(1);
-            settings.settings().find(Label.VOLUME_TAKEOVER_LOSS)
+            settings.settings()
+                    .find(Label.VOLUME_TAKEOVER_LOSS)
                     .filter(loss -> loss.compareTo(usual) < 0)
                     .ifPresent(_ -> warnings.add(
                             "the standby of volume %s may be %d s old when the fence lets it take over, and then waits for you: raise %s"
                                     .formatted(use.name(), usual.toSeconds(), Label.VOLUME_TAKEOVER_LOSS)));
         }
         if (!uses.isEmpty()) {
-            Transfers.writtenPaths(service).forEach(path -> warnings.add(
-                    "service %s also writes to %s of its node, which the standby lacks: make it a named volume"
-                            .formatted(service.spec().name(), path)));
+            Transfers.writtenPaths(service)
+                    .forEach(path -> warnings.add(
+                            "service %s also writes to %s of its node, which the standby lacks: make it a named volume"
+                                    .formatted(service.spec().name(), path)));
         }
         return warnings;
     }

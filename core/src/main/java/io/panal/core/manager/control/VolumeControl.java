@@ -258,7 +258,8 @@ final class VolumeControl {
     }
 
     private static Response changedMeanwhile(Volume volume) {
-        return new Response.Conflict("volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
+        return new Response.Conflict(
+                "volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
     }
 
     private static Response forget(Volume volume, long epoch, Turn turn) {
@@ -266,7 +267,7 @@ final class VolumeControl {
             return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
         }
         if (volume.home().epoch() != epoch) {
-return changedMeanwhile(volume);
+            return changedMeanwhile(volume);
         }
         turn.put(volume.givenUp());
         return Responses.done(volume.id());

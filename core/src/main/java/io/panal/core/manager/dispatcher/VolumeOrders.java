@@ -35,7 +35,11 @@ final class VolumeOrders {
     static List<VolumeOrder> of(Id<Node> node, Orders.Common common) {
         View view = common.view();
         return view.volumesOn(node).stream()
-                .flatMap(volume -> Stream.of(custody(volume, node, common).stream(), reception(volume, node, common).stream(), standbys(volume, node, view)).flatMap(roles -> roles)
+                .flatMap(volume -> Stream.of(
+                                custody(volume, node, common).stream(),
+                                reception(volume, node, common).stream(),
+                                standbys(volume, node, view))
+                        .flatMap(roles -> roles)
                         .map(role -> new VolumeOrder(
                                 volume.id(),
                                 volume.name(),
@@ -72,7 +76,9 @@ final class VolumeOrders {
                         .map(move ->
                                 new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
                 volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
-                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))), volume.standby().map(standby -> new VolumeOrder.ServeStandby(standby.id(), standby.node(), round(volume))));
+                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))),
+                volume.standby()
+                        .map(standby -> new VolumeOrder.ServeStandby(standby.id(), standby.node(), round(volume))));
     }
 
     private static long round(Volume volume) {
@@ -89,7 +95,8 @@ final class VolumeOrders {
                                 standby.round().isRunning() ? owner(volume, view) : Optional.empty(),
                                 images(volume, view))),
                 volume.standbys().previous().stream()
-                        .filter(standby -> standby.node().equals(node) && standby.copy().isEmpty())
+                        .filter(standby ->
+                                standby.node().equals(node) && standby.copy().isEmpty())
                         .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
@@ -206,15 +213,14 @@ final class VolumeOrders {
     }
 
     private static Optional<VolumeOrder.Source> source(Volume volume, Volume.Transfer transfer, View view) {
-        return transfer.backup()
-                .map(backup -> source(backup, view))
-                .or(() -> owner(volume, view));
+        return transfer.backup().map(backup -> source(backup, view)).or(() -> owner(volume, view));
     }
 
     private static Optional<VolumeOrder.FromNode> owner(Volume volume, View view) {
         return volume.owner()
                 .flatMap(view.nodes()::find)
-                .map(owner -> new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
+                .map(owner ->
+                        new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
     }
 
     private static VolumeOrder.Source source(Volume.Backup backup, View view) {

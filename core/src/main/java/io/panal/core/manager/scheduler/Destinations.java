@@ -21,7 +21,8 @@ public final class Destinations {
 
     /// Why the group's services cannot run on a node; empty if they can.
     public static Optional<String> refusal(VolumeClaims.Group group, Node node, View view) {
-        String cure = Filters.takesTasks(node) ? ": choose another node, or change the service" : ": choose another node";
+        String cure =
+                Filters.takesTasks(node) ? ": choose another node, or change the service" : ": choose another node";
         return obstacle(group, node, view).map(reason -> reason + cure);
     }
 
@@ -59,7 +60,8 @@ public final class Destinations {
     public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
         Map<Id<Node>, Integer> members = members(group, view);
         return view.nodes().all().stream()
-                .filter(node -> isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
+                .filter(node ->
+                        isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(Node::isImpaired)
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
                         .thenComparing(node -> view.volumesOn(node.id()).size())

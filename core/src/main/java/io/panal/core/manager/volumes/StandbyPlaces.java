@@ -1,6 +1,6 @@
 package io.panal.core.manager.volumes;
 
-import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.fence.Fences;
 import io.panal.core.manager.scheduler.Destinations;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-
 /// Gives each group of volumes one standby, on a node that could take over.
 final class StandbyPlaces {
     /// A reboot of the standby's node is no reason to copy everything again.
@@ -27,7 +26,8 @@ final class StandbyPlaces {
         View view = turn.view();
         Optional<Standby> present = group.standby();
         if (group.isLost(view)) {
-            return fallback(group, view).orElseGet(() -> present.isEmpty() ? group.volumes() : joined(group, present, turn));
+            return fallback(group, view)
+                    .orElseGet(() -> present.isEmpty() ? group.volumes() : joined(group, present, turn));
         }
         boolean stays = present.isPresent()
                 && present.flatMap(Standby::unfitSince).stream()
@@ -37,6 +37,9 @@ final class StandbyPlaces {
 
     private static Optional<Standby> chosen(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
+        if (!view.nodes().all().stream().allMatch(Fences::isKnownTo)) {
+            return Optional.empty();
+        }
         Optional<Id<Node>> unfit = group.standby().map(Standby::node);
         return Destinations.forStandby(
                         group.group(),
@@ -44,8 +47,8 @@ final class StandbyPlaces {
                                 && !unfit.equals(Optional.of(node))
                                 && disks.hasRoom(node, group.sizeBytes()),
                         view)
-                .map(node -> Standby.on(node.id(), turn.newId().value(), group.origin().name(), turn.now()))
-                .filter(standby -> MixedReleases.refusal(standby, view).isEmpty());
+                .map(node -> Standby.on(
+                        node.id(), turn.newId().value(), group.origin().name(), turn.now()));
     }
 
     /// Returns to a previous standby if the owner was lost before the present one was whole.
@@ -56,11 +59,13 @@ final class StandbyPlaces {
         for (Standby previous : group.origin().standbys().previous()) {
             List<Volume> volumes = group.volumes().stream()
                     .flatMap(volume -> volume.standbys().previous().stream()
-                            .filter(same -> same.id().equals(previous.id()) && same.round().equals(previous.round()))
+                            .filter(same -> same.id().equals(previous.id())
+                                    && same.round().equals(previous.round()))
                             .map(volume::withStandby))
                     .toList();
             if (volumes.size() == group.volumes().size()
-                    && Takeovers.obstacle(new StandbyGroup(group.group(), volumes, group.interval()), view).isEmpty()) {
+                    && Takeovers.obstacle(new StandbyGroup(group.group(), volumes, group.interval()), view)
+                            .isEmpty()) {
                 return Optional.of(volumes);
             }
         }
@@ -77,8 +82,10 @@ final class StandbyPlaces {
         View view = turn.view();
         Standby standby = common.get();
         boolean isFit = standby.failure().filter(Standby.Failure::isFull).isEmpty()
-                && view.nodes().find(standby.node())
-                        .filter(node -> Destinations.obstacle(group.group(), node, view).isEmpty())
+                && view.nodes()
+                        .find(standby.node())
+                        .filter(node ->
+                                Destinations.obstacle(group.group(), node, view).isEmpty())
                         .isPresent();
         Optional<Standby.Outage> outage = outage(group, turn);
         return group.volumes().stream()
@@ -90,7 +97,9 @@ final class StandbyPlaces {
     }
 
     private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
-        boolean isAnnounced = turn.view().nodes().find(group.owner())
+        boolean isAnnounced = turn.view()
+                .nodes()
+                .find(group.owner())
                 .filter(node -> node.status().is(Node.Reason.SHUTTING_DOWN))
                 .isPresent();
         return group.isOwnerAway(turn.view())

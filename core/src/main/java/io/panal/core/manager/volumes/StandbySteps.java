@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-
 /// The part of a turn that concerns standbys: their nodes, their rounds, and take-overs. It remembers only when to
 /// look at a volume again.
 final class StandbySteps {
@@ -95,12 +94,15 @@ final class StandbySteps {
         Standby.Round round = group.standby().orElseThrow().round();
         return round.number() == 0
                 && round.startedAt().plus(START_TIMEOUT).isAfter(turn.now())
-                && VolumeClaims.mounting(group.volumes(), turn.view()).stream().anyMatch(task -> !task.status().isReady());
+                && VolumeClaims.mounting(group.volumes(), turn.view()).stream()
+                        .anyMatch(task -> !task.status().isReady());
     }
 
     /// Whether a round runs without one of the volumes, whose copy would then be of another moment.
     private static boolean isPartial(StandbyGroup group) {
-        return group.isRunning() && group.volumes().stream().anyMatch(volume -> volume.runningRound().isEmpty());
+        return group.isRunning()
+                && group.volumes().stream()
+                        .anyMatch(volume -> volume.runningRound().isEmpty());
     }
 
     private static boolean hasBudget(StandbyGroup group, View view) {
@@ -109,20 +111,29 @@ final class StandbySteps {
 
     private static boolean canCopy(StandbyGroup group, View view) {
         return !group.isLost(view)
-                && group.standby().map(Standby::node).flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent()
+                && group.standby()
+                        .map(Standby::node)
+                        .flatMap(view.nodes()::find)
+                        .filter(node -> !node.isDown())
+                        .isPresent()
                 && group.volumes().stream()
-                        .allMatch(volume -> !volume.isHeld() && Transfers.unfinished(volume).isEmpty());
+                        .allMatch(volume ->
+                                !volume.isHeld() && Transfers.unfinished(volume).isEmpty());
     }
 
-    /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as long.
+    /// Failures are tried again ever more rarely, up to the interval. After a pause, the tasks run at least as
+    /// long.
     private static Instant nextRoundAt(StandbyGroup group) {
         Standby standby = group.standby().orElseThrow();
         Instant last = standby.round().startedAt();
-        Optional<Standby.Copy> made = group.copy().filter(copy -> copy.round() == standby.round().number());
+        Optional<Standby.Copy> made =
+                group.copy().filter(copy -> copy.round() == standby.round().number());
         if (made.isPresent()) {
-            return last.plus(Collections.max(List.of(group.interval(), made.get().took().plus(made.get().pause()))));
+            return last.plus(Collections.max(
+                    List.of(group.interval(), made.get().took().plus(made.get().pause()))));
         }
-        Duration failing = Duration.between(standby.failure().map(Standby.Failure::since).orElse(last), last);
+        Duration failing =
+                Duration.between(standby.failure().map(Standby.Failure::since).orElse(last), last);
         return standby.round().number() == 0
                 ? last
                 : last.plus(Collections.min(List.of(group.interval(), failing.plus(RETRY_DELAY))));
@@ -151,20 +162,31 @@ final class StandbySteps {
                 change(group, Standby::cancelled, turn);
             } else if (!group.isRunning()) {
                 // The time keeps the numbers growing after the swarm's state was restored from a backup.
-                long number = Math.max(group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());
+                long number = Math.max(
+                        group.standby().orElseThrow().round().number() + 1,
+                        turn.now().toEpochMilli());
                 change(group, standby -> standby.begun(number, turn.now()), turn);
             }
         }
     }
 
     private static boolean isJoined(StandbyGroup group) {
-        return group.volumes().stream().map(volume -> volume.standby().map(Standby::id)).distinct().count() == 1;
+        return group.volumes().stream()
+                        .map(volume -> volume.standby().map(Standby::id))
+                        .distinct()
+                        .count()
+                == 1;
     }
 
     private static void change(StandbyGroup group, UnaryOperator<Standby> change, Turn turn) {
-        store(group.volumes().stream()
-                .map(volume -> volume.standby().map(change).map(volume::withStandby).orElse(volume))
-                .toList(), turn);
+        store(
+                group.volumes().stream()
+                        .map(volume -> volume.standby()
+                                .map(change)
+                                .map(volume::withStandby)
+                                .orElse(volume))
+                        .toList(),
+                turn);
     }
 
     private static void store(List<Volume> volumes, Turn turn) {

@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-
 /// Decides when a standby becomes the volume.
 public final class Takeovers {
     /// A host that reboots comes back with all rows, and a take-over would lose the last ones.
@@ -58,13 +57,15 @@ public final class Takeovers {
                 .filter(task -> !task.isLeased())
                 .findFirst()
                 .map(task -> "service %s writes to it without a fence"
-                        .formatted(view.services().require(task.serviceId()).spec().name()));
+                        .formatted(
+                                view.services().require(task.serviceId()).spec().name()));
     }
 
     private static List<Task> writers(StandbyGroup group, View view) {
         return VolumeClaims.mounting(group.volumes(), view).stream()
                 .filter(task -> VolumeClaims.uses(task, view).stream()
-                        .anyMatch(use -> use.isWritable() && group.group().names().contains(use.name())))
+                        .anyMatch(
+                                use -> use.isWritable() && group.group().names().contains(use.name())))
                 .toList();
     }
 
@@ -78,7 +79,10 @@ public final class Takeovers {
 
     /// How long the standby waits for an owner that was shut down in order; zero for any other.
     public static Duration rebootWait(StandbyGroup group) {
-        boolean isAnnounced = group.standby().flatMap(Standby::outage).filter(Standby.Outage::isAnnounced).isPresent();
+        boolean isAnnounced = group.standby()
+                .flatMap(Standby::outage)
+                .filter(Standby.Outage::isAnnounced)
+                .isPresent();
         return isAnnounced ? REBOOT_TIMEOUT : Duration.ZERO;
     }
 
@@ -93,8 +97,11 @@ public final class Takeovers {
         Collection<Task> tasks = view.tasksOn(group.owner());
         // Between two tasks no lease ends, and a short silence must cost no rows either.
         boolean hasWaited = away.compareTo(Fences.LEASE) >= 0
-                || tasks.stream().anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
-                        && !task.status().timestamp().isBefore(outage.get().since()));
+                || tasks.stream()
+                        .anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
+                                && !task.status()
+                                        .timestamp()
+                                        .isBefore(outage.get().since()));
         return hasWaited
                 && tasks.stream().allMatch(task -> task.isEnded() || !task.isLeased())
                 && away.compareTo(rebootWait(group)) >= 0
@@ -139,4 +146,3 @@ public final class Takeovers {
         group.volumes().forEach(volume -> turn.put(volume.takenOver(target, request, turn.now())));
     }
 }
-

@@ -140,7 +140,8 @@ public final class Transfers {
     /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
     public static Optional<String> leftBehind(VolumeClaims.Group group, Volume volume) {
         return group.services().stream()
-                .flatMap(service -> writtenPaths(service).map(path ->
+                .flatMap(service -> writtenPaths(service)
+                        .map(path ->
                                 "service %1$s also writes to %2$s on %3$s, which would stay behind: make it a named volume; or copy it yourself, and run `panal volume move --force %4$s NODE`"
                                         .formatted(
                                                 service.spec().name(),

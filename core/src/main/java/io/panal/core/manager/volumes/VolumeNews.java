@@ -80,7 +80,8 @@ public final class VolumeNews {
             case VolumeReports.RoundDone done ->
                 standbyOn(node, done.standby(), volume)
                         .filter(standby -> standby.isIn(done.round()))
-                        .map(standby -> volume.withStandby(standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)))
+                        .map(standby -> volume.withStandby(
+                                standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)))
                         .orElse(volume);
             case VolumeReports.RoundFailed failed ->
                 standbyOn(node, failed.standby(), volume)
@@ -93,16 +94,20 @@ public final class VolumeNews {
     }
 
     private static Optional<Standby> standbyOn(Id<Node> node, String id, Volume volume) {
-        return volume.standby().filter(standby -> standby.node().equals(node) && standby.id().equals(id));
+        return volume.standby()
+                .filter(standby -> standby.node().equals(node) && standby.id().equals(id));
     }
 
     private static Volume withoutStandby(Id<Node> node, String id, Volume volume) {
         Optional<Standby> current = standbyOn(node, id, volume);
         if (current.isEmpty()) {
             return volume.withStandbys(volume.standbys()
-                    .without(standby -> standby.node().equals(node) && standby.id().equals(id)));
+                    .without(standby ->
+                            standby.node().equals(node) && standby.id().equals(id)));
         }
-        return current.get().copy().isEmpty() ? volume : volume.withStandby(current.get().invalidated());
+        return current.get().copy().isEmpty()
+                ? volume
+                : volume.withStandby(current.get().invalidated());
     }
 
     private static Volume toldByOwner(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
