@@ -8,8 +8,8 @@ import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Chooses nodes for the tasks of a revision: spreads the tasks evenly over the values of the preferred labels,
 /// then uses the order of [Candidate#BEST].
@@ -50,11 +51,13 @@ final class Spread {
         Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
         view.loads().shares(need.service()).forEach(share -> shares.put(share.node(), share.tasks()));
         if (labels.isEmpty()) {
-            failures.keySet().forEach(node -> shares.putIfAbsent(node, 0));
-            view.impairedNodes().forEach(node -> shares.putIfAbsent(node.id(), 0));
-            // Of the nodes without tasks of the service, the queue reads only as many as it needs.
-            this.root = new Branch(new Queue(need, strangers(shares.keySet())));
-            shares.forEach((node, tasks) -> view.nodes().find(node).ifPresent(stored -> add(stored, tasks)));
+            Set<Id<Node>> apart = new LinkedHashSet<>(failures.keySet());
+            view.impairedNodes().forEach(node -> apart.add(node.id()));
+            int least = shares.values().stream().filter(tasks -> tasks > 0).min(Integer::compare).orElse(1);
+            // Of the nodes with no task of the service, or the fewest, the queue reads only as many as it needs.
+            this.root = new Branch(new Queue(need, Stream.concat(ranked(0, shares, apart), ranked(least, shares, apart)).iterator()));
+            Stream.concat(apart.stream(), shares.entrySet().stream().filter(share -> share.getValue() > least && !apart.contains(share.getKey())).map(Map.Entry::getKey))
+                    .forEach(node -> view.nodes().find(node).ifPresent(stored -> add(stored, shares.getOrDefault(node, 0))));
         } else {
             this.root = new Branch(new Queue(need, Collections.emptyIterator()));
             view.nodes().all().forEach(node -> add(node, shares.getOrDefault(node.id(), 0)));
@@ -65,13 +68,13 @@ final class Spread {
         return new Candidate(node, load, failures.getOrDefault(node.id(), 0), replicas);
     }
 
-    private Iterator<Candidate> strangers(Set<Id<Node>> known) {
+    /// The suitable nodes with so many tasks of the service, best first.
+    private Stream<Candidate> ranked(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> apart) {
         return view.loads().ranking().stream()
-                .filter(load -> !known.contains(load.node()))
+                .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !apart.contains(load.node()))
                 .flatMap(load -> view.nodes().find(load.node()).stream()
                         .filter(need::suits)
-                        .map(node -> candidate(node, load, 0)))
-                .iterator();
+                        .map(node -> candidate(node, load, replicas)));
     }
 
     static List<String> labels(TaskSpec spec) {
