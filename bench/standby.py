@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a standby costs PostgreSQL under pgbench, and what the loss of its server costs then. Makes three managers.
 
-  speed   transactions a second without a standby, and then with one; the pauses and the rounds
+  speed   transactions a second without a standby, with one, and without again; the pauses and the rounds
   power   the database's server loses its network and all its processes in a round, and the standby takes over by itself. Twice:
           first the leader's server, then the one that has taken over, which may lead by then.
           The host's page cache survives, unlike a real server's
@@ -11,7 +11,7 @@ acknowledged. After each take-over, pgbench's sums must agree and pg_amcheck mus
 
     bench/standby.py [--megabytes 1000] [--interval 60] [--rounds 2] [--clients 2] [--only speed,power]
 
-Needs root, a built tree, PostgreSQL's programs (Debian: postgresql), and 12 times the size free on the disk. Takes 12 minutes.
+Needs root, a built tree, PostgreSQL's programs (Debian: postgresql), and 12 times the size free on the disk. Takes 14 minutes.
 """
 import argparse, contextlib, glob, itertools, os, re, shlex, shutil, signal, socket, struct, subprocess, sys, tempfile, threading, time
 
@@ -210,6 +210,11 @@ def measure():
     told("the standby is whole")
     if without:
         beside, rounds = speed(seconds)
+        # The speed drifts as the tables age, so the measurement without a standby is repeated.
+        panal("service", "update", "-q", "--mount-add", MOUNT, "db")
+        until("PostgreSQL answers", lambda: ask("select 1"))
+        without = (without + speed(seconds)[0]) / 2
+        add_standby()
         print(f"| transactions a second with a standby, of those without | {beside:.0f} / {without:.0f} = {beside / without:.2f} | at least 0.9 |")
         print(f"| seconds of the longest pause | {max(pause for pause, _ in rounds):.2f} | at most {options.interval / 10} |")
         print(f"| seconds of the longest round | {max(took for _, took in rounds):.1f} | at most {options.interval} |", flush=True)
