@@ -8,6 +8,8 @@ import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.ProcessStatus;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,7 +25,7 @@ import java.util.stream.Collectors;
 final class LeaseWatcher {
     private static final String LEASE = ".lease";
     private static final String LAPSED = ".lapsed";
-    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+    private static final String SPARE = ".spare";
     private static final long MILLIS_PER_UNIT = 10;
 
     /// It kills with built-in commands, because the host may have no free process. Version 1 has no `cgroup.kill`,
@@ -91,12 +93,6 @@ final class LeaseWatcher {
         }
     }
 
-    /// The directory of a control group, in either version.
-    static Path directoryOf(String group) {
-        Path root = Files.exists(GROUPS.resolve("cgroup.controllers")) ? GROUPS : GROUPS.resolve("freezer");
-        return Path.of(root.toString(), group);
-    }
-
     /// Reads the leases of the previous daemon.
     void restore(NodeLeases leases) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -116,11 +112,25 @@ final class LeaseWatcher {
         }
     }
 
+    /// Two files take turns, so that a renewal needs no room on a full file system.
     void watch(Id<Task> task, NodeLeases.Lease lease, Collection<Path> groups) throws IOException {
         String lines = groups.stream().map(group -> group + "\n").collect(Collectors.joining());
-        replace(
-                directory.resolve(task + LEASE),
-                lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines);
+        String text = lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines;
+        Path file = directory.resolve(task + LEASE);
+        if (!Files.exists(file)) {
+            replace(file, text);
+            return;
+        }
+        Path spare = directory.resolve(task + SPARE);
+        try (var out = new RandomAccessFile(spare.toFile(), "rw")) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.setLength(out.getFilePointer());
+        }
+        Path previous = directory.resolve("previous");
+        Files.deleteIfExists(previous);
+        Files.createLink(previous, file);
+        Files.move(spare, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(previous, spare, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void replace(Path file, String text) throws IOException {
@@ -129,6 +139,7 @@ final class LeaseWatcher {
     }
 
     void unwatch(Id<Task> task) throws IOException {
+        Files.deleteIfExists(directory.resolve(task + SPARE));
         Files.deleteIfExists(directory.resolve(task + LEASE));
     }
 

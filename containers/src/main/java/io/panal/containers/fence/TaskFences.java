@@ -179,7 +179,7 @@ public final class TaskFences implements AutoCloseable {
     }
 
     private void include(ContainerPlan plan, Guard guard) {
-        guard.groups.add(LeaseWatcher.directoryOf(settings.cgroup(plan)));
+        guard.groups.add(Freezer.of(settings.cgroup(plan)).directory());
         if (plan.host().network() instanceof NetworkPlan.Joined(String path)) {
             guard.namespace = Optional.of(new NetworkNamespace(Path.of(path)));
         }
@@ -230,7 +230,7 @@ public final class TaskFences implements AutoCloseable {
         }
         NodeLeases.Lease lease = leases.all().get(task.get());
         if (lease != null) {
-            if (!Files.isDirectory(LeaseWatcher.directoryOf(settings.cgroup(plan)))) {
+            if (!Files.isDirectory(Freezer.of(settings.cgroup(plan)).directory())) {
                 throw ContainersException.failed(
                         "a fence needs control groups of version 2, or the freezer of version 1");
             }

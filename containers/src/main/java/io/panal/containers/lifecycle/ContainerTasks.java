@@ -13,10 +13,11 @@ import io.panal.containerd.tasks.PauseTaskRequest;
 import io.panal.containerd.tasks.ResumeTaskRequest;
 import io.panal.containerd.tasks.StartRequest;
 import io.panal.containerd.types.Mount;
+import io.panal.containers.fence.Freezer;
 import io.panal.containers.fence.TaskFences;
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.Crun;
 import io.panal.containers.plan.Runtimes;
@@ -290,7 +291,25 @@ final class ContainerTasks {
         var _ = Containerd.call(() -> containerd.tasks().pause(request));
     }
 
-    void resume(String id) throws ContainersException {
+    /// After a [PauseGuard] has thawed a container, its shim still calls it paused, and runc refuses to resume it.
+    void resume(TrackedContainer container) throws IOException {
+        try {
+            resume(container.id());
+        } catch (ContainersException refused) {
+            if (!(inspect(container) instanceof LifeEvent.FoundRunning found && found.paused())) {
+                throw refused;
+            }
+            Freezer freezer = Freezer.of(settings.cgroup(container.plan()));
+            try {
+                freezer.freeze();
+                resume(container.id());
+            } finally {
+                freezer.thaw();
+            }
+        }
+    }
+
+    private void resume(String id) throws ContainersException {
         var request = ResumeTaskRequest.newBuilder().setContainerId(id).build();
         var _ = Containerd.call(() -> containerd.tasks().resume(request));
     }

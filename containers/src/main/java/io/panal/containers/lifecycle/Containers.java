@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containerd.tasks.ListPidsRequest;
 import io.panal.containerd.tasks.ResizePtyRequest;
+import io.panal.containers.fence.Freezer;
 import io.panal.containers.fence.TaskFences;
 import io.panal.containers.logs.Forwarders;
 import io.panal.containers.logs.KeptLogs;
@@ -337,6 +338,16 @@ public final class Containers implements AutoCloseable {
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Held.lockInterruptibly(found.get().briefPause.writeLock()));
+    }
+
+    /// Until the result is closed, these containers do not stay frozen without a daemon that works.
+    public PauseGuard guardBriefPause(List<String> ids) throws IOException {
+        return new PauseGuard(
+                ids.stream()
+                        .flatMap(id -> tracked.find(id).stream())
+                        .map(container -> Freezer.of(settings.cgroup(container.plan())).directory())
+                        .toList(),
+                PauseGuard.SILENCE_TIMEOUT);
     }
 
     /// A container as it is outside such a pause.

@@ -131,7 +131,7 @@ final class Lifecycle {
             case LifeEffect.StartTask(LifeRecord record) -> tasks.start(container, record);
             case LifeEffect.Signal(int signal, boolean _) -> tasks.signal(container, signal);
             case LifeEffect.Freeze _ -> container.freezing(tasks);
-            case LifeEffect.Thaw _ -> tasks.resume(container.id());
+            case LifeEffect.Thaw _ -> tasks.resume(container);
             case LifeEffect.DeleteTask(boolean kills) -> tasks.delete(container, kills);
             case LifeEffect.DeleteContainer _ -> delete(container);
             case LifeEffect.DeleteVolumes _ -> supervisor.removeVolumes(container.view());

@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.PauseGuard;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.MountPlan;
@@ -80,24 +81,31 @@ final class VolumeUsers {
             for (String id : ids) {
                 containers.announceBriefPause(id).ifPresent(announced::add);
             }
-            frozen.write(String.join("\n", ids).getBytes(UTF_8));
-            Stopwatch pause = Stopwatch.started();
-            boolean isStill;
-            try {
-                for (String id : ids) {
-                    freeze(id);
-                }
-                List<ContainerState> before = states(data);
-                work.run();
-                isStill = states(data).equals(before) && of(data).stream().allMatch(VolumeUsers::isPaused);
-            } finally {
-                thaw();
+            try (PauseGuard guard = containers.guardBriefPause(ids)) {
+                Pause pause = pause(ids, data, work);
+                return guard.dismiss() ? pause : new Pause(pause.length(), true);
             }
-            return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
         } finally {
             announced.forEach(Held::close);
             pausing.unlock();
         }
+    }
+
+    private Pause pause(List<String> ids, List<Path> data, Pause.Work work) throws IOException, InterruptedException {
+        frozen.write(String.join("\n", ids).getBytes(UTF_8));
+        Stopwatch pause = Stopwatch.started();
+        boolean isStill;
+        try {
+            for (String id : ids) {
+                freeze(id);
+            }
+            List<ContainerState> before = states(data);
+            work.run();
+            isStill = states(data).equals(before) && of(data).stream().allMatch(VolumeUsers::isPaused);
+        } finally {
+            thaw();
+        }
+        return new Pause(ids.isEmpty() ? Duration.ZERO : pause.elapsed(), !isStill);
     }
 
     /// A container that has just ended needs no pause. The runtime knows of its end before the daemon does.

@@ -1,0 +1,32 @@
+package io.panal.containers.fence;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// The freezer of a control group, in either version.
+public record Freezer(Path directory) {
+    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+
+    public static Freezer of(String group) {
+        Path root = Files.exists(GROUPS.resolve("cgroup.controllers")) ? GROUPS : GROUPS.resolve("freezer");
+        return new Freezer(Path.of(root.toString(), group));
+    }
+
+    public void freeze() throws IOException {
+        write("freezer.state", "FROZEN");
+        write("cgroup.freeze", "1");
+    }
+
+    public void thaw() throws IOException {
+        write("freezer.state", "THAWED");
+        write("cgroup.freeze", "0");
+    }
+
+    private void write(String file, String state) throws IOException {
+        if (Files.exists(directory.resolve(file))) {
+            Files.writeString(directory.resolve(file), state, StandardOpenOption.WRITE);
+        }
+    }
+}

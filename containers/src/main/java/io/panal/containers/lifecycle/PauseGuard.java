@@ -1,0 +1,70 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// A shell that thaws control groups if the daemon dies or stands still while it has them frozen.
+public final class PauseGuard implements AutoCloseable {
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final System.Logger LOG = System.getLogger(PauseGuard.class.getName());
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+
+    /// It sleeps because a dead daemon's request to freeze may still be under way.
+    private static final String GUARD = """
+            while word=$(timeout "$0" sh -c 'read -r word && echo "$word"'); do
+                [ "$word" = end ] && exit 0
+            done
+            sleep 0.5
+            for group; do
+                [ -e "$group/freezer.state" ] && echo THAWED > "$group/freezer.state"
+                [ -e "$group/cgroup.freeze" ] && echo 0 > "$group/cgroup.freeze"
+            done
+            exit 1
+            """;
+
+    private final Process shell;
+
+    PauseGuard(List<Path> groups, Duration silence) throws IOException {
+        List<String> command =
+                new ArrayList<>(List.of("setsid", "sh", "-c", GUARD, Double.toString(silence.toMillis() / 1000.0)));
+        groups.forEach(group -> command.add(group.toString()));
+        shell = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        Thread.ofVirtual().name("pause-guard").start(() -> Interrupts.runOrReturn(this::beat));
+    }
+
+    private void beat() throws InterruptedException {
+        while (!shell.waitFor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            say("alive");
+        }
+    }
+
+    private void say(String word) {
+        try {
+            shell.outputWriter().append(word + "\n").flush();
+        } catch (IOException ended) {
+            LOG.log(System.Logger.Level.DEBUG, () -> "guard of a pause has ended reason=" + ended.getMessage());
+        }
+    }
+
+    /// Ends the guard, and waits for that, so that it cannot thaw a later pause.
+    ///
+    /// @return whether it has left the groups alone
+    public boolean dismiss() {
+        say("end");
+        return shell.onExit().join().exitValue() == 0;
+    }
+
+    @Override
+    public void close() {
+        boolean _ = dismiss();
+    }
+}
