@@ -9,11 +9,13 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Standby;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
-import io.panal.core.whatif.Consequence;
 import io.panal.core.whatif.Consequence.Kind;
+import io.panal.core.whatif.Consequence;
 import io.panal.core.whatif.Forecast;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +68,19 @@ class WhatIfTest {
         assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow()).isBetween(15L, 30L);
         assertThat(ask(false).survives()).isEqualTo(takeover.equals("auto"));
         assertThat(ask(true).survives()).as("a drain uses no standby").isFalse();
+    }
+
+    @Test
+    void aStandbyWithoutTheImageDoesNotTakeOverByItself() {
+        user.ask(user.deploy(
+                VolumeUser.spec("db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=auto")));
+        Volume rows = user.volume("rows");
+        Standby standby = rows.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
+
+        Forecast forecast = ask(false, new Change.Put(rows.withStandby(standby)));
+
+        assertThat(forecast.survives()).isFalse();
+        assertThat(only(Kind.VOLUME_WAITS, forecast).effect()).endsWith("does not take over by itself: no image");
     }
 
     @Test

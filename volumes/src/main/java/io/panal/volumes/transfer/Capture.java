@@ -22,6 +22,9 @@ import java.util.Set;
 /// It knows what the standby will have, so a scan needs no response. Each scan writes the contents that have
 /// changed since the one before. Only the names of the last scan count.
 final class Capture {
+    /// About what the objects for one name take.
+    private static final long NAME_BYTES = 400;
+
     private final Map<String, Name> names = new HashMap<>();
     /// The standby's large files by their attributes, which a new name does not change.
     private final Map<Sum, Copy> large = new HashMap<>();
@@ -82,11 +85,12 @@ final class Capture {
     }
 
     /// Reads what [Journal#begin] wrote.
-    void begin(DataInputStream in) throws IOException {
+    void begin(DataInputStream in, RoundMemory.Share memory) throws IOException {
         Map<Long, Copy> theirs = new HashMap<>();
         while (in.readBoolean()) {
             Entry entry = Entry.read(in);
             budget.spend(entry.path());
+            memory.take(NAME_BYTES + entry.path().length());
             Copy copy = theirs.computeIfAbsent(entry.inode(), _ -> new Copy(entry.kind(), entry.path()));
             copy.sizeBytes = entry.sizeBytes();
             copy.attributes = entry.metadata().sum();

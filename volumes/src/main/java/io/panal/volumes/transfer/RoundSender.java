@@ -31,6 +31,7 @@ public final class RoundSender {
     private final Stopwatch age = Stopwatch.started();
     private final List<Part> parts = new ArrayList<>();
     private final List<Capture.Scan> scans = new ArrayList<>();
+    private final RoundMemory.Share memory = RoundMemory.OF_DAEMON.share();
     private final Wire wire;
     private final Source source;
     private Duration capturedAfter = Duration.ZERO;
@@ -66,7 +67,7 @@ public final class RoundSender {
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
         var sender = new RoundSender(Wire.over(to, Wire.TIMEOUT), source);
         sender.wire.run(() -> {
-            try (var blocks = new Blocks()) {
+            try (sender.memory; var blocks = new Blocks()) {
                 sender.run(blocks);
             } catch (IOException failure) {
                 throw Space.OF_PAUSE.explained(failure);
@@ -123,9 +124,11 @@ public final class RoundSender {
                 isWhole = false;
                 new VolumeSender(place.data(), place.scratch()).lead(Pass.FIRST, wire);
             }
-            StoredSums sums = StoredSums.take(place.scratch().resolve("sums"), blocks);
+            Path stored = place.scratch().resolve("sums");
+            memory.take(StoredSums.heapBytes(stored));
+            StoredSums sums = StoredSums.take(stored, blocks);
             parts.add(new Part(place, sums, new Capture(new Tree(place.data()).fileSystem(), sums, blocks, budget)));
-            parts.getLast().capture().begin(wire.in);
+            parts.getLast().capture().begin(wire.in, memory);
         }
         return isWhole;
     }

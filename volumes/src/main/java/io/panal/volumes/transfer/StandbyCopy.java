@@ -198,6 +198,7 @@ public final class StandbyCopy {
         for (var journal : journals.entrySet()) {
             if (!state.isApplied() && state.round().volumes().contains(journal.getKey())) {
                 journal.getValue().replay(stepped);
+                new Inventory(places.apply(journal.getKey())).save();
             } else {
                 journal.getValue().abandon();
             }
@@ -256,6 +257,7 @@ public final class StandbyCopy {
             recover();
             uninterrupted(() -> {
                 for (String volume : whole()) {
+                    new Inventory(places.apply(volume)).verify();
                     Subvolumes.delete(places.apply(volume).resolve("incoming"));
                 }
                 sync();

@@ -36,6 +36,11 @@ final class StoredSums {
         this.blocks = blocks;
     }
 
+    /// About how much of the heap [#take] needs.
+    static long heapBytes(Path directory) {
+        return 3 * directory.resolve("index").toFile().length();
+    }
+
     static StoredSums take(Path directory, Blocks blocks) throws IOException {
         var sums = new StoredSums(directory, blocks);
         Optional<byte[]> saved = sums.index.read();

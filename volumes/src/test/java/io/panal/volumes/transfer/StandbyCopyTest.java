@@ -346,6 +346,22 @@ class StandbyCopyTest {
     }
 
     @Test
+    void aStandbyThatSomebodyHasChangedDoesNotTakeOver() throws Exception {
+        disks("ext4", "ext4");
+        python(data("a"), "os.mkdir('empty'); put('db', noise(M)); put('small', b'1')");
+        round();
+        StandbyCopy standby = standby("to", afterStep);
+        for (String damage : List.of("rm small", "rmdir empty", "echo x >> db")) {
+            run(disks.resolve("to/a/_data"), "sh", "-ec", damage);
+
+            assertThatThrownBy(standby::complete).hasMessageContaining("changed or deleted its files");
+
+            round();
+            standby.complete();
+        }
+    }
+
+    @Test
     void aHostileSourceReachesNothingOutside() throws Exception {
         disks("ext4", "ext4");
         Path outside = Files.createDirectory(disks.resolve("to/outside"));
