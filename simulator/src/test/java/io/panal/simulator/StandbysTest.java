@@ -75,7 +75,9 @@ class StandbysTest {
         swarm.crash(owner);
         pass(600);
         assertThat(user.places("db").getFirst()).contains("panal volume takeover");
-        assertThat(panal(1, "volume takeover rows")).contains("stays as it was");
+        assertThat(panal(1, "volume takeover rows")).contains("stays as it was", "--force");
+        assertThat(panal(2, "node what-if " + second)).contains("its only standby is on this node");
+        assertThat(panal(2, "node what-if --drain " + second)).contains("panal volume takeover rows");
 
         assertThat(panal(0, "volume takeover -f rows"))
                 .contains("has log, rows as of", "will be lost", "switch it off");
@@ -232,8 +234,9 @@ class StandbysTest {
     @CsvSource(delimiter = '|', textBlock = """
             1 | 0 | 1 | 60s                               | the swarm has only one
             3 | 1 | 1 | 60s                               | does not meet node.role==worker
+            2 | 0 | 1 | 60s,io.panal.volume.takeover=auto | add a node and run
             2 | 2 | 1 | 60s,io.panal.volume.takeover=auto | needs three managers
-            1 | 2 | 1 | 1s                                | choose 5s or more
+            1 | 2 | 1 | 1s                                | from 5s to 168h, such as 60s
             1 | 2 | 2 | 60s                               | only a pinned volume has a standby
             """)
     void aPromiseThatCannotHoldIsRefused(int managers, int workers, int replicas, String labels, String reason) {

@@ -44,7 +44,7 @@ final class VolumeTakeover {
         if (volume.has("Standby")) {
             session.out().print(loss(volume, session.now()));
             if (!arguments.isOn("force") && !Confirmation.given(session, "Are you sure you want to continue? [y/N] ")) {
-                throw CommandFailure.because("volume %s stays as it was".formatted(name));
+                throw CommandFailure.because("volume %s stays as it was: answer y, or use --force".formatted(name));
             }
         }
         new TransferWatch(

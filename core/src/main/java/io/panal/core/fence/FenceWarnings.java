@@ -52,7 +52,7 @@ public final class FenceWarnings {
                 .map(FenceWarnings::withCure);
     }
 
-    private static String price(ServiceSpec spec, View view) {
+    public static String price(ServiceSpec spec, View view) {
         boolean isStartFirst = spec.updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
                 .isPresent();

@@ -4,6 +4,7 @@ import io.panal.core.fence.FenceWarnings;
 import io.panal.core.fence.Fences;
 import io.panal.core.model.Condition;
 import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.Problem;
@@ -18,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Fences that are missing, that no node enforces, or that have ended a task.
+/// Fences that are missing or new, that no node enforces, or that have ended a task.
 final class FenceProblems {
     /// A node confirms a new fence with its next request.
     private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(20);
 
-    private static final Duration LAPSE_SHOWN = Duration.ofHours(1);
+    private static final Duration NOTE_RETENTION = Duration.ofHours(1);
 
     private FenceProblems() {}
 
@@ -31,7 +32,9 @@ final class FenceProblems {
         List<Problem> found = new ArrayList<>();
         for (Service service : seen.view().services().all()) {
             (service.spec().isFenced()
-                            ? unconfirmed(service, seen).or(() -> lapsed(service, seen))
+                            ? unconfirmed(service, seen)
+                                    .or(() -> lapsed(service, seen))
+                                    .or(() -> price(service, seen))
                             : missing(service, seen))
                     .ifPresent(condition ->
                             found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
@@ -53,6 +56,19 @@ final class FenceProblems {
                                                 Label.FENCE.key(),
                                                 service.spec().name()))
                         .withSince(seen.dated(service.meta().createdAt())));
+    }
+
+    /// The stock client has not shown this warning either.
+    private static Optional<Condition> price(Service service, Observation seen) {
+        if (!service.spec().labels().containsKey(Deployment.STACK)
+                || seen.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
+            return Optional.empty();
+        }
+        return Optional.of(Condition.note(
+                        Kind.SERVICES,
+                        FenceWarnings.price(service.spec(), seen.view()),
+                        "keep a majority of the managers running; this note goes after an hour")
+                .withSince(seen.dated(service.meta().createdAt())));
     }
 
     private static Optional<Condition> unconfirmed(Service service, Observation seen) {
@@ -81,7 +97,7 @@ final class FenceProblems {
     private static Optional<Condition> lapsed(Service service, Observation seen) {
         return seen.view().tasksOf(service.id()).stream()
                 .filter(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
-                        && !seen.hasLasted(task.status().timestamp(), LAPSE_SHOWN))
+                        && !seen.hasLasted(task.status().timestamp(), NOTE_RETENTION))
                 .max(Comparator.comparing(task -> task.status().timestamp()))
                 .map(task -> Condition.note(
                                 Kind.SERVICES,

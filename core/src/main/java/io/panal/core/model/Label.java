@@ -19,6 +19,7 @@ import static io.panal.core.setting.ValueType.LIMIT;
 import static io.panal.core.setting.ValueType.SECRET_NAME;
 import static io.panal.core.setting.ValueType.TEXT;
 import static io.panal.core.setting.ValueType.TIME_ZONE;
+import static io.panal.core.setting.ValueType.delay;
 import static io.panal.core.setting.ValueType.json;
 import static io.panal.core.setting.ValueType.oneOf;
 
@@ -142,7 +143,7 @@ public interface Label {
             .visible();
     /// Keeps a [standby copy](standby.md) on a second node, and renews it at this interval.
     Setting<Duration> VOLUME_STANDBY =
-            label("volume.standby", DELAY.withExample("60s"), DEPLOYER, VOLUME).visible();
+            label("volume.standby", delay(5, "60s"), DEPLOYER, VOLUME).visible();
     /// With `auto`, the standby [takes over](standby.md#take-over) by itself when the volume's node is lost. The
     /// services that mount the volume are then fenced.
     Setting<Takeover> VOLUME_TAKEOVER = label("volume.takeover", oneOf(Takeover.values()), DEPLOYER, VOLUME)
@@ -151,7 +152,7 @@ public interface Label {
             .needs(VOLUME_STANDBY);
     /// The standby takes over by itself only if its copy is at most this old. The default is five intervals,
     /// and at least five minutes.
-    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", DELAY.withExample("5m"), DEPLOYER, VOLUME)
+    Setting<Duration> VOLUME_TAKEOVER_LOSS = label("volume.takeover.loss", delay(1, "5m"), DEPLOYER, VOLUME)
             .visible()
             .needs(VOLUME_TAKEOVER);
     /// A shell command that runs in the container before the last round of a move or of a backup by pause. For

@@ -57,11 +57,6 @@ public record VolumeSettings(Settings settings) {
     }
 
     static void check(Settings settings) {
-        settings.find(Label.VOLUME_STANDBY)
-                .ifPresent(interval -> settings.require(
-                        interval.toSeconds() >= 5,
-                        Label.VOLUME_STANDBY,
-                        "a round takes some seconds even for a small volume: choose 5s or more"));
         boolean hasDump = settings.find(Label.BACKUP_DUMP).isPresent();
         settings.find(Label.BACKUP_BY)
                 .ifPresent(method -> settings.require(

@@ -42,11 +42,7 @@ public record ValueType<T>(String description, String example, String pattern, F
             of("a time such as 12h or 7d", "30d", "0|[0-9][0-9.smhd]*[smhd]", Durations::parseWithDays);
     public static final ValueType<Long> SIZE =
             of("a size such as 500m or 2g", "2g", "[0-9][0-9.]*[kmgtKMGT]?i?[bB]?", Sizes::parse);
-    public static final ValueType<Duration> DELAY = of(
-            "a time from 1s to 168h",
-            "15m",
-            DURATION.pattern,
-            text -> Durations.parse(text).filter(time -> time.toSeconds() >= 1 && time.toSeconds() <= 168 * 3600));
+    public static final ValueType<Duration> DELAY = delay(1, "15m");
     public static final ValueType<Cron> CRON = new ValueType<>(
             "five fields as in crontab, or a word with @",
             "@daily",
@@ -67,6 +63,15 @@ public record ValueType<T>(String description, String example, String pattern, F
 
     public static ValueType<String> text(String description, String example, String pattern) {
         return of(description, example, pattern, Optional::of);
+    }
+
+    public static ValueType<Duration> delay(int leastSeconds, String example) {
+        return of(
+                "a time from " + leastSeconds + "s to 168h",
+                example,
+                DURATION.pattern,
+                text -> Durations.parse(text)
+                        .filter(time -> time.toSeconds() >= leastSeconds && time.toSeconds() <= 168 * 3600));
     }
 
     /// The constants of an enum, in lower case.

@@ -98,9 +98,10 @@ final class SwarmConsequences {
                         Severity.CRITICAL,
                         Subject.SWARM,
                         "the quorum is lost, so nothing moves and nothing can be changed: " + reason);
+        String join = view.nodes().size() < 3 ? "add nodes, and " : "";
         return Optional.of(lost.withCure(
                 away.isEmpty()
-                        ? "have three managers: `docker node promote NODE`"
+                        ? join + "have three managers: `docker node promote NODE`"
                         : "first bring back the managers that are away"));
     }
 

@@ -33,10 +33,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         if (!volume.isOwnedBy(scenario.node().id())) {
             return volume.standby()
                     .filter(standby -> standby.node().equals(scenario.node().id()))
-                    .map(_ -> consequence(
-                            Kind.STANDBY_LOST,
-                            Severity.NOTE,
-                            "its standby is on this node, so it has none to take over until a new one is whole"));
+                    .map(_ -> lostStandby());
         }
         Optional<String> heir =
                 next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
@@ -58,6 +55,24 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                 .filter(group -> group.copy().isPresent())
                 .map(group -> withStandby(group, heir))
                 .orElseGet(this::withoutStandby));
+    }
+
+    private Consequence lostStandby() {
+        boolean isLast = StandbyGroup.of(volume, scenario.before())
+                .filter(group -> group.isLost(scenario.before()) && group.copy().isPresent())
+                .isPresent();
+        if (!isLast) {
+            return consequence(
+                    Kind.STANDBY_LOST,
+                    Severity.NOTE,
+                    "its standby is on this node, so it has none to take over until a new one is whole");
+        }
+        return consequence(
+                        Kind.STANDBY_LOST,
+                        Severity.CRITICAL,
+                        "%s cannot serve it, and its only standby is on this node"
+                                .formatted(volume.home().hostname()))
+                .withCure("first bring that node back, or run `panal volume takeover %s`".formatted(volume.name()));
     }
 
     private Consequence consequence(Kind kind, Severity severity, String effect) {

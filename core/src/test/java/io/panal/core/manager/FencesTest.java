@@ -70,6 +70,14 @@ class FencesTest {
     }
 
     @Test
+    void aStacksNewFenceSaysItsPriceForAnHour() {
+        running(FENCED + ", \"com.docker.stack.namespace\": \"till\"");
+        assertThat(problems()).contains("without a quorum of managers, its tasks stop");
+        after(3600);
+        assertThat(problems()).doesNotContain("is fenced");
+    }
+
+    @Test
     void removingTheNodeTheServiceAndTheHistoryShortensNoLease() {
         cluster.keepNoTaskHistory();
         Task old = running(FENCED);

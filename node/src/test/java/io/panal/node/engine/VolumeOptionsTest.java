@@ -92,9 +92,10 @@ class VolumeOptionsTest extends OnOneEngine {
     }
 
     @Test
-    void oldClientsPruneNamedVolumesButNobodyPrunesThoseWithOptions() throws Exception {
+    void oldClientsPruneNamedVolumesButNobodyPrunesThoseWithOptionsOrReplacedCopies() throws Exception {
         String only = "/volumes/prune?filters=%7B%22label%22:%5B%22spare%22%5D%7D";
         docker("volume", "create", "--label", "spare", "named");
+        docker("volume", "create", "--label", "spare", "db.replaced-20261231-061435");
         docker("volume", "create", "--label", "spare", "-o", "type=tmpfs", "-o", "device=tmpfs", "elsewhere");
 
         assertThat(SdkCallsTest.askIn("1.42", "POST", only, "")).contains("\"VolumesDeleted\":[]");

@@ -293,6 +293,11 @@ public final class VolumeCopies {
                 .toList();
     }
 
+    /// Whether a volume was set aside with data that its successor may lack.
+    public static boolean isReplaced(String name) {
+        return name.matches(".+\\.replaced-\\d{8}-\\d{6}x*");
+    }
+
     /// Renames a volume to `NAME.moved-TIME` or `NAME.replaced-TIME`. Deletes it instead if it is empty.
     ///
     /// @param isMoved whether to delete it after a day

@@ -140,8 +140,11 @@ final class StandbyChecks {
         return managers >= LEAST_MANAGERS
                 ? Optional.empty()
                 : Optional.of(
-                        "%s=auto needs three managers, so that two can decide when one is lost, and the swarm has %d: run `docker node promote NODE`, or remove the label"
-                                .formatted(Label.VOLUME_TAKEOVER, managers));
+                        "%s=auto needs three managers, so that two can decide when one is lost, and the swarm has %d: %srun `docker node promote NODE`, or remove the label"
+                                .formatted(
+                                        Label.VOLUME_TAKEOVER,
+                                        managers,
+                                        view.nodes().size() < LEAST_MANAGERS ? "add a node and " : ""));
     }
 
     /// What a standby will not do although the user may expect it.

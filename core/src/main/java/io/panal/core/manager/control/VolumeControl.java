@@ -258,8 +258,8 @@ final class VolumeControl {
     }
 
     private static Response changedMeanwhile(Volume volume) {
-        return new Response.Conflict(
-                "volume %s has changed its node meanwhile: look at it again".formatted(volume.name()));
+        return new Response.Conflict("volume %s has changed its node meanwhile: `panal volume ls` shows where it is"
+                .formatted(volume.name()));
     }
 
     private static Response forget(Volume volume, long epoch, Turn turn) {

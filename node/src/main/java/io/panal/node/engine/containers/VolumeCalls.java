@@ -13,6 +13,7 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.PruneFilters;
 import io.panal.node.host.ContainerVolumes;
 import io.panal.node.host.EventFeed;
+import io.panal.volumes.keeper.VolumeCopies;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -124,6 +125,7 @@ public final class VolumeCalls {
 
     /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`. Volumes
     /// with options stay, as in Docker: their data is elsewhere, and only the options tell where.
+    /// A replaced copy stays too: a nightly prune would delete its last rows before anybody is awake.
     private void prune(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
         PruneFilters pruned = new PruneFilters(filters, Optional.empty());
@@ -134,6 +136,7 @@ public final class VolumeCalls {
         for (Volumes.Volume volume : volumes.list()) {
             if (users(volume).isEmpty()
                     && volume.options().isEmpty()
+                    && !VolumeCopies.isReplaced(volume.name())
                     && (all || Volumes.isUnnamed(volume.name()))
                     && pruned.fits(volume.labels(), Instant.EPOCH)
                     && containerVolumes.refusal(volume.name()).isEmpty()) {
