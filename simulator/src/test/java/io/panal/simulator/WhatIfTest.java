@@ -14,8 +14,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
-import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Consequence;
+import io.panal.core.whatif.Consequence.Kind;
 import io.panal.core.whatif.Forecast;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +75,9 @@ class WhatIfTest {
         user.ask(user.deploy(
                 VolumeUser.spec("db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=auto")));
         Volume rows = user.volume("rows");
-        Standby standby = rows.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
+        Standby standby = rows.standby()
+                .orElseThrow()
+                .renewed(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
 
         Forecast forecast = ask(false, new Change.Put(rows.withStandby(standby)));
 

@@ -345,7 +345,8 @@ public final class Containers implements AutoCloseable {
         return new PauseGuard(
                 ids.stream()
                         .flatMap(id -> tracked.find(id).stream())
-                        .map(container -> Freezer.of(settings.cgroup(container.plan())).directory())
+                        .map(container ->
+                                Freezer.of(settings.cgroup(container.plan())).directory())
                         .toList(),
                 PauseGuard.SILENCE_TIMEOUT);
     }

@@ -26,7 +26,8 @@ class PauseGuardTest {
             assertThat(state).hasContent(frozen);
         }
         try (var guard = new PauseGuard(List.of(group), Duration.ofMillis(50))) {
-            while (Files.readString(state).equals(frozen) && !Thread.currentThread().isInterrupted()) {
+            while (Files.readString(state).equals(frozen)
+                    && !Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(10_000_000);
             }
             assertThat(guard.dismiss()).isFalse();

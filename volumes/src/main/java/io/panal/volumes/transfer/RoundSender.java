@@ -67,7 +67,8 @@ public final class RoundSender {
     public static void send(Socket to, Source source) throws IOException, InterruptedException {
         var sender = new RoundSender(Wire.over(to, Wire.TIMEOUT), source);
         sender.wire.run(() -> {
-            try (sender.memory; var blocks = new Blocks()) {
+            try (sender.memory;
+                    var blocks = new Blocks()) {
                 sender.run(blocks);
             } catch (IOException failure) {
                 throw Space.OF_PAUSE.explained(failure);

@@ -53,11 +53,22 @@ final class Spread {
         if (labels.isEmpty()) {
             Set<Id<Node>> apart = new LinkedHashSet<>(failures.keySet());
             view.impairedNodes().forEach(node -> apart.add(node.id()));
-            int least = shares.values().stream().filter(tasks -> tasks > 0).min(Integer::compare).orElse(1);
+            int least = shares.values().stream()
+                    .filter(tasks -> tasks > 0)
+                    .min(Integer::compare)
+                    .orElse(1);
             // Of the nodes with no task of the service, or the fewest, the queue reads only as many as it needs.
-            this.root = new Branch(new Queue(need, Stream.concat(ranked(0, shares, apart), ranked(least, shares, apart)).iterator()));
-            Stream.concat(apart.stream(), shares.entrySet().stream().filter(share -> share.getValue() > least && !apart.contains(share.getKey())).map(Map.Entry::getKey))
-                    .forEach(node -> view.nodes().find(node).ifPresent(stored -> add(stored, shares.getOrDefault(node, 0))));
+            this.root = new Branch(new Queue(
+                    need,
+                    Stream.concat(ranked(0, shares, apart), ranked(least, shares, apart))
+                            .iterator()));
+            Stream.concat(
+                            apart.stream(),
+                            shares.entrySet().stream()
+                                    .filter(share -> share.getValue() > least && !apart.contains(share.getKey()))
+                                    .map(Map.Entry::getKey))
+                    .forEach(node ->
+                            view.nodes().find(node).ifPresent(stored -> add(stored, shares.getOrDefault(node, 0))));
         } else {
             this.root = new Branch(new Queue(need, Collections.emptyIterator()));
             view.nodes().all().forEach(node -> add(node, shares.getOrDefault(node.id(), 0)));

@@ -48,13 +48,19 @@ public final class Takeovers {
         if (!group.isAutomatic()) {
             return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_TAKEOVER));
         }
-        return obstacle(group, view).or(() -> unfenced(group, view)).or(() -> withoutImage(group)).or(() -> tooOld(group, now));
+        return obstacle(group, view)
+                .or(() -> unfenced(group, view))
+                .or(() -> withoutImage(group))
+                .or(() -> tooOld(group, now));
     }
 
     /// The service would lose rows, and then not even start when its node returns. A user may still take over,
     /// because no round brings the news that the image has arrived.
     private static Optional<String> withoutImage(StandbyGroup group) {
-        return group.copy().map(Standby.Copy::notice).filter(notice -> !notice.isEmpty()).map(notice -> notice.replace("`", ""));
+        return group.copy()
+                .map(Standby.Copy::notice)
+                .filter(notice -> !notice.isEmpty())
+                .map(notice -> notice.replace("`", ""));
     }
 
     /// Names a writer that would go on if its node were only cut off.
