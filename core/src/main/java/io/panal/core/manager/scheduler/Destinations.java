@@ -64,8 +64,8 @@ public final class Destinations {
                         isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(Node::isImpaired)
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
-                        .thenComparing(node -> view.volumesOn(node.id()).size())
-                        .thenComparing(node -> view.loads().of(node.id()).tasks()));
+                        .thenComparingInt(node -> view.volumesOn(node.id()).size())
+                        .thenComparingInt(node -> view.loads().of(node.id()).tasks()));
     }
 
     private static Map<Id<Node>, Integer> members(VolumeClaims.Group group, View view) {
