@@ -124,8 +124,10 @@ done
 zip -q -d "$home/lib/proto-google-common-protos.jar" 'com/google/a*' 'com/google/c*' 'com/google/g*' 'com/google/l*' 'com/google/s*' \
     'com/google/t*' >/dev/null || fail "cannot rewrite Google's common messages"
 
-# Only Bouncy Castle's providers need its post-quantum algorithms, and Panal signs with the JDK's providers.
+# Only Bouncy Castle's providers need its post-quantum algorithms and its adapters for ciphers, digests and key stores,
+# and Panal signs with the JDK's providers.
 zip -q -d "$home/lib/bcprov-jdk18on.jar" '*org/bouncycastle/pqc/crypto/*' '*org/bouncycastle/pqc/jcajce/*' '*org/bouncycastle/pqc/legacy/*' \
+    '*/jcajce/provider/symmetric/*' '*/jcajce/provider/digest/*' '*/jcajce/provider/keystore/*' \
     META-INF/services/java.security.Provider >/dev/null || fail "cannot rewrite Bouncy Castle"
 
 jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
