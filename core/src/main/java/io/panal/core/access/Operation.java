@@ -104,6 +104,8 @@ public enum Operation {
     VOLUME_COPIES("GET /panal/volumes/{name}/copies", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_RESTORE("POST /panal/volumes/{name}/restore", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_ADOPT("POST /panal/volumes/{name}/adopt", Right.ADMIN, Subject.NONE, Place.HOST),
+    VOLUME_CARRY("POST /panal/volumes/{name}/carry", Right.ADMIN, Subject.NONE, Place.HOST),
+    DOCKER_VOLUME_LIST("GET /panal/docker/volumes", Right.ADMIN, Subject.NONE, Place.HOST),
     VOLUME_FORGET("POST /panal/volumes/{name}/forget", Right.ADMIN, Subject.VOLUME, Place.CLUSTER),
     ADDRESS_LIST("GET /panal/addresses", Right.VIEW, Subject.NONE, Place.CLUSTER),
     ADDRESS_CREATE("POST /panal/addresses/{name}/create", Right.ADMIN, Subject.NONE, Place.HOST),
