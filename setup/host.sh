@@ -139,11 +139,11 @@ panal_needs() {
     panal_install $missing
 }
 
-# Prints apt's source of Debian 13, on this host's mirror.
+# Prints apt's source of Debian 13, or of the suite PANAL_NEWER_SUITE, on this host's mirror.
 panal_newer_source() {
     mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')
     [ -n "$mirror" ] || panal_fail "there is no mirror of Debian in /etc/apt"
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main"
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror ${PANAL_NEWER_SUITE:-trixie} main"
 }
 
 # panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.

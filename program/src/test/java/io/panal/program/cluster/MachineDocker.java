@@ -1,0 +1,17 @@
+package io.panal.program.cluster;
+
+/// The real Docker beside Panal in a machine. There, `docker` then talks to Docker, and `panal` to Panal.
+///
+/// @param script the path of `setup/machine-docker` inside machines
+record MachineDocker(String script) {
+    /// Call it before the machines start: they may not see files that this host gets later.
+    static MachineDocker fetch() {
+        return new MachineDocker(
+                Commands.run("../setup/machine-docker", "fetch").must());
+    }
+
+    /// Returns when Docker answers at `/run/docker.sock`.
+    void start(Place place, String machine, String... options) {
+        place.inside(machine, script + " start " + String.join(" ", options)).must();
+    }
+}
