@@ -20,6 +20,7 @@ public final class StackCommands {
                         "config",
                         "deploy",
                         "diff",
+                        "export",
                         "history",
                         "logs",
                         "ls",
@@ -41,6 +42,7 @@ public final class StackCommands {
                     case "config" -> StackConfig.command();
                     case "deploy", "up" -> StackDeploy.command();
                     case "diff" -> StackDiff.command();
+                    case "export" -> StackExport.command();
                     case "history" -> StackReleases.command();
                     case "logs" -> StackLogs.command();
                     case "ls", "list" -> StackList.command();

@@ -1,5 +1,8 @@
 package io.panal.client.deploy;
 
+import io.panal.compose.stack.StackPlan;
+import io.panal.core.text.ImageNames;
+import java.util.Locale;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.model.Label;
@@ -73,7 +76,11 @@ final class CanonicalSpec {
         for (JsonObject network : plain.trees("TaskTemplate.Networks")) {
             String target = network.text("Target");
             network.put("Target", networks.getOrDefault(target, target));
+            network.put("Aliases", network.texts("Aliases").stream().distinct().toList());
         }
+        // It only repeats how a file has spelled the image.
+        plain.tree("Labels").map().remove(StackPlan.IMAGE_LABEL);
+        respell(plain.tree("TaskTemplate.ContainerSpec"));
         absolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
         absolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
         if (plain.strings("Labels").containsKey(Label.SCALE_MAX.key())) {
@@ -88,6 +95,34 @@ final class CanonicalSpec {
             meant.make("Mode.Replicated");
         }
         return meant;
+    }
+
+    static String image(String name) {
+        return ImageNames.tagged(ImageNames.familiar(name));
+    }
+
+    /// Chooses one of the spellings that give the same container.
+    private static void respell(JsonObject container) {
+        container.put("Image", image(container.text("Image")));
+        Map<String, String> variables = new TreeMap<>();
+        container.texts("Env").forEach(variable -> variables.put(variable.split("=", 2)[0], variable));
+        container.put("Env", List.copyOf(variables.values()));
+        List<String> hosts = new ArrayList<>();
+        for (String line : container.texts("Hosts")) {
+            List<String> words = List.of(line.strip().split("\\s+"));
+            words.stream().skip(1).forEach(name -> hosts.add(words.getFirst() + " " + name));
+        }
+        container.put("Hosts", hosts.stream().distinct().toList());
+        for (String member : List.of("CapabilityAdd", "CapabilityDrop")) {
+            container.put(
+                    member,
+                    container.texts(member).stream()
+                            .map(name -> name.toUpperCase(Locale.ROOT).replaceFirst("^(?!CAP_|ALL$)", "CAP_"))
+                            .distinct()
+                            .toList());
+        }
+        // Only Docker Desktop reads it.
+        container.trees("Mounts").forEach(mount -> mount.map().remove("Consistency"));
     }
 
     /// Completes the paths of files that are given by their name alone.

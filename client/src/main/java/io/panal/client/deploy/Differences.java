@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Differences as lines: `-` for a former value, `+` for a new one.
 final class Differences {
-    private static final String IMAGE_LABEL = "Labels.com.docker.stack.image";
     private static final int MOST_LINES = 40;
 
     private final List<String> lines = new ArrayList<>();
@@ -40,7 +39,7 @@ final class Differences {
     }
 
     private void value(String path, @Nullable Object previous, @Nullable Object desired) {
-        boolean isSaidElsewhere = path.equals(IMAGE_LABEL) || path.endsWith("SecretID") || path.endsWith("ConfigID");
+        boolean isSaidElsewhere = path.endsWith("SecretID") || path.endsWith("ConfigID");
         if (isSaidElsewhere || (previous == null ? desired == null : previous.equals(desired))) {
             return;
         }
@@ -59,7 +58,7 @@ final class Differences {
         }
     }
 
-    private static List<?> elements(@Nullable Object value) {
+    static List<?> elements(@Nullable Object value) {
         return value instanceof List<?> elements ? elements : List.of();
     }
 

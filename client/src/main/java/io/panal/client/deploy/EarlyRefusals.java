@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,24 +241,34 @@ final class EarlyRefusals {
                     differences);
         }
         compare("Driver", driver(desired), driver(existing), differences);
-        Map<String, String> options = new TreeMap<>(existing.strings("Options"));
-        Map<String, String> desiredOptions = new TreeMap<>(desired.strings("Options"));
-        options.remove(VXLAN);
-        desiredOptions.remove(VXLAN);
-        compare("Options", desiredOptions.toString(), options.toString(), differences);
-        Set<String> subnets = new HashSet<>();
-        existing.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
-        for (JsonObject subnet : desired.trees("IPAM.Config")) {
-            if (subnet.has("Subnet") && !subnets.contains(subnet.text("Subnet"))) {
-                differences.put("Subnet", "%s, and the file says %s".formatted(subnets, subnet.text("Subnet")));
-            }
-        }
+        compare("Options", options(desired).toString(), options(existing).toString(), differences);
+        desired.trees("IPAM.Config").forEach(subnet -> subnet(subnet, existing, differences));
         differences.forEach((member, words) -> refusals.add(
                 "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
                         .formatted(desired.text("Name"), member, words)));
     }
 
-    private static String driver(JsonObject network) {
+    /// What the file leaves open is the swarm's choice.
+    private static void subnet(JsonObject desired, JsonObject network, Map<String, String> differences) {
+        for (String member : List.of("Subnet", "IPRange", "Gateway")) {
+            List<String> actual = network.trees("IPAM.Config").stream()
+                    .map(subnet -> subnet.text(member))
+                    .toList();
+            if (!desired.text(member).isEmpty() && !actual.contains(desired.text(member))) {
+                compare(member, desired.text(member), actual.toString(), differences);
+                return;
+            }
+        }
+    }
+
+    /// Without the VXLAN ids, which each swarm chooses for itself.
+    static Map<String, String> options(JsonObject network) {
+        Map<String, String> options = new TreeMap<>(network.strings("Options"));
+        options.remove(VXLAN);
+        return options;
+    }
+
+    static String driver(JsonObject network) {
         return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
     }
 

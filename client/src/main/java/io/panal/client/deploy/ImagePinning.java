@@ -28,6 +28,11 @@ public record ImagePinning(
         this(resolution, configuration, sendsLogins, Map.of());
     }
 
+    public static ImagePinning withoutLogins(Resolution resolution) {
+        // Nothing reads the directory.
+        return new ImagePinning(resolution, Path.of("/nonexistent"), false);
+    }
+
     public ImagePinning withBuilt(Map<String, Optional<Registry>> images) {
         return new ImagePinning(resolution, configuration, sendsLogins, images);
     }
@@ -105,7 +110,7 @@ public record ImagePinning(
         String deployed =
                 there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
         return !deployed.isEmpty()
-                && (deployed.equals(image) || ImageNames.withoutDigest(deployed).equals(image));
+                && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image)) || ImageNames.withoutDigest(deployed).equals(image));
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

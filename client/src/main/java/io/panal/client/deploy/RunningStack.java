@@ -1,5 +1,11 @@
 package io.panal.client.deploy;
 
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.Set;
+import java.util.ArrayList;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.session.CommandFailure;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
@@ -15,7 +21,7 @@ import java.util.stream.Collectors;
 
 /// What the swarm has of a stack, for a client that has no file of it.
 ///
-/// @param services sorted by name
+/// @param services sorted by name, and then the adopted ones
 /// @param secrets the secrets of the stack
 public record RunningStack(String name, List<JsonObject> services, List<JsonObject> secrets, Optional<KeptFile> file) {
     public static RunningStack read(EngineClient engine, String name) throws IOException {
@@ -52,14 +58,69 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     }
 
     /// A compose project for the services as they run. What it cannot say shows as a difference.
-    public JsonObject project(EngineClient engine) throws IOException {
-        Map<String, JsonObject> networks = new HashMap<>();
-        for (JsonObject network : engine.list(Operation.NETWORK_LIST)) {
-            networks.put(network.text("Id"), network);
-            networks.put(network.text("Name"), network);
+    ///
+    /// @param hasDigests false for a file that is to be edited, in which a digest would override a new tag
+    public JsonObject project(EngineClient engine, boolean hasDigests) throws IOException {
+        return WrittenProject.of(this, networks(engine, services), hasDigests);
+    }
+
+    /// This stack as if it had deployed a service that is in no stack.
+    public RunningStack adopting(JsonObject service, EngineClient engine) throws CommandFailure, IOException {
+        JsonObject adopted = Adoption.into(name, service, names(networks(engine, List.of(service))));
+        if (services.stream().anyMatch(other -> other.text("Spec.Name").equals(adopted.text("Spec.Name")))) {
+            throw CommandFailure.because("the file has a service %s already: export %s by itself"
+                    .formatted(adopted.text("Spec.Name"), service.text("Spec.Name")));
         }
-        var project = new WrittenProject(name, networks);
-        services.forEach(service -> project.add(service.tree("Spec")));
-        return project.root();
+        return new RunningStack(name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, file);
+    }
+
+    /// The lines of `stack diff` about these services and their networks. No registry is asked.
+    public List<String> differences(ParallelRequests requests, TargetStack target) throws IOException {
+        CurrentStack read = CurrentStack.read(requests, target);
+        Map<String, JsonObject> named = new TreeMap<>();
+        services.forEach(service -> named.put(service.text("Spec.Name"), service));
+        var present = new CurrentStack(read.parts(), named, read.outside());
+        List<String> lines = new ArrayList<>(EarlyRefusals.of(present, target));
+        lines.addAll(EarlyRefusals.remarks(present, target));
+        EarlyRefusals.missing(present, target).forEach(problem -> lines.add(problem.message()));
+        FileVersions holders = FileVersions.read(requests, target, present);
+        List<JsonObject> specs = ImagePinning.withoutLogins(ImagePinning.Resolution.NEVER)
+                .pin(requests, target.services(), named)
+                .specs();
+        specs.forEach(spec -> StackChanges.settle(spec, present, holders));
+        Changes changes = Changes.between(present, target, holders, specs, true);
+        // A file has only the objects that services use, and an adopted service may need a new network.
+        changes.unused().clear();
+        changes.parts().removeIf(step -> step.subject().equals("network " + defaultNetwork()));
+        lines.addAll(Preview.of(changes, Set.of()).lines().toList());
+        return lines;
+    }
+
+    String defaultNetwork() {
+        return name + "_default";
+    }
+
+    /// The networks of some services, by id and by name. Docker lists `host` and `bridge` under other ids than
+    /// services have, so each is asked for.
+    private static Map<String, JsonObject> networks(EngineClient engine, List<JsonObject> services) throws IOException {
+        List<String> targets = services.stream()
+                .flatMap(service -> CanonicalSpec.of(service.tree("Spec"), Map.of()).trees("TaskTemplate.Networks").stream())
+                .map(attachment -> attachment.text("Target"))
+                .distinct()
+                .toList();
+        Map<String, JsonObject> networks = new HashMap<>();
+        for (String target : targets) {
+            for (JsonObject network : CurrentStack.find(engine, ObjectKind.NETWORK, target)) {
+                networks.put(target, network);
+                networks.put(network.text("Name"), network);
+            }
+        }
+        return networks;
+    }
+
+    static Map<String, String> names(Map<String, JsonObject> networks) {
+        Map<String, String> names = new HashMap<>();
+        networks.forEach((id, network) -> names.put(id, network.text("Name")));
+        return names;
     }
 }

@@ -41,7 +41,7 @@ record StackChanges(
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
-    private static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
+    static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
         JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
         spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
         LabelledSecrets.settle(spec, holders.of(ObjectKind.SECRET));

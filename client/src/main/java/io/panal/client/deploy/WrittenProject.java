@@ -1,21 +1,24 @@
 package io.panal.client.deploy;
 
+import static io.panal.client.deploy.WrittenKeys.copy;
+import static io.panal.client.deploy.WrittenKeys.put;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.panal.core.model.Network.NetworkSpec;
 import io.panal.client.json.JsonObject;
-import io.panal.client.text.Text;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.text.ImageNames;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Writes services' specifications back as a compose project. Secrets and configs are external in it.
 final class WrittenProject {
     private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
+    private static final String VOLUME_LABELS = "VolumeOptions.Labels";
+    private static final String TMPFS_OPTIONS = "TmpfsOptions.Options";
 
     /// Members that need no other form; `*` stands for the container's specification.
     private static final String KEYS = """
@@ -23,19 +26,20 @@ final class WrittenProject {
             *Groups=group_add *Init=init *StopSignal=stop_signal *StopGracePeriod=stop_grace_period *TTY=tty
             *OpenStdin=stdin_open *ReadOnly=read_only *DNSConfig.Nameservers=dns *DNSConfig.Search=dns_search
             *DNSConfig.Options=dns_opt *Sysctls=sysctls *CapabilityAdd=cap_add *CapabilityDrop=cap_drop
-            *OomScoreAdj=oom_score_adj *Labels=labels *Healthcheck.Test=healthcheck.test
+            *OomScoreAdj=oom_score_adj *Healthcheck.Test=healthcheck.test
             *Healthcheck.Interval=healthcheck.interval *Healthcheck.Timeout=healthcheck.timeout
             *Healthcheck.Retries=healthcheck.retries *Healthcheck.StartPeriod=healthcheck.start_period
             *Healthcheck.StartInterval=healthcheck.start_interval TaskTemplate.LogDriver.Name=logging.driver
             TaskTemplate.LogDriver.Options=logging.options Mode.Replicated.Replicas=deploy.replicas
             Mode.ReplicatedJob.TotalCompletions=deploy.replicas EndpointSpec.Mode=deploy.endpoint_mode
-            Labels=deploy.labels TaskTemplate.Placement.Constraints=deploy.placement.constraints
+            TaskTemplate.Placement.Constraints=deploy.placement.constraints
             TaskTemplate.Placement.MaxReplicas=deploy.placement.max_replicas_per_node
             TaskTemplate.Resources.Limits.NanoCPUs=deploy.resources.limits.cpus
             TaskTemplate.Resources.Limits.MemoryBytes=deploy.resources.limits.memory
             TaskTemplate.Resources.Limits.Pids=deploy.resources.limits.pids
             TaskTemplate.Resources.Reservations.NanoCPUs=deploy.resources.reservations.cpus
             TaskTemplate.Resources.Reservations.MemoryBytes=deploy.resources.reservations.memory
+            TaskTemplate.Resources.MemorySwappiness=mem_swappiness
             TaskTemplate.RestartPolicy.Condition=deploy.restart_policy.condition
             TaskTemplate.RestartPolicy.Delay=deploy.restart_policy.delay
             TaskTemplate.RestartPolicy.MaxAttempts=deploy.restart_policy.max_attempts
@@ -44,65 +48,101 @@ final class WrittenProject {
     private static final String UPDATE_KEYS = "Parallelism=parallelism Delay=delay FailureAction=failure_action"
             + " Monitor=monitor MaxFailureRatio=max_failure_ratio Order=order";
 
-    private final String stack;
+    private final JsonObject root = JsonObject.empty();
+    private final RunningStack stack;
     private final Map<String, JsonObject> networks;
-    private final JsonObject root = ordered();
+    private final boolean hasDigests;
+    private final WrittenDefinitions definitions;
 
-    /// @param networks the swarm's networks, by id and by name
-    WrittenProject(String stack, Map<String, JsonObject> networks) {
+    private WrittenProject(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
         this.stack = stack;
         this.networks = networks;
+        this.hasDigests = hasDigests;
+        this.definitions = new WrittenDefinitions(stack.name(), root);
     }
 
-    JsonObject root() {
-        return root;
+    /// @param networks the swarm's networks, by id and by name
+    static JsonObject of(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
+        var project = new WrittenProject(stack, networks, hasDigests);
+        stack.services().forEach(service -> project.add(ChosenPorts.fixedIn(service)));
+        return project.root;
     }
 
-    void add(JsonObject given) {
-        JsonObject spec = CanonicalSpec.of(given, Map.of());
-        String name = key(spec.text("Name"));
-        JsonObject service = ordered();
-        root.make("services").put(name, service.map());
-        String image = spec.text(CONTAINER + "Image");
-        String typed = spec.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, "");
-        // `service update --image` leaves the label as it was.
-        boolean isTyped = !typed.isEmpty() && (typed.equals(image) || isSameName(typed, image));
-        service.put("image", isTyped ? typed : ImageNames.withoutDigest(image));
+    private void add(JsonObject given) {
+        JsonObject spec = CanonicalSpec.of(given, RunningStack.names(networks));
+        String name = definitions.shortName(spec.text("Name"));
+        JsonObject service = JsonObject.empty();
+        root.make("services").put(name, service);
+        addImage(spec, given.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
         each(spec.trees("EndpointSpec.Ports"), service, "ports", WrittenProject::port);
-        each(spec.trees(CONTAINER + "Mounts"), service, "volumes", this::mount);
+        List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
+        each(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::mount);
+        each(mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(), service, "tmpfs", WrittenProject::tmpfs);
+        for (JsonObject secret : stack.secrets()) {
+            if (LabelledSecrets.names(spec).contains(secret.text("Spec.Name"))) {
+                var _ = definitions.external("secrets", secret.text("Spec.Name"));
+            }
+        }
         for (ObjectKind kind : ObjectKind.FILES) {
             each(spec.trees(CONTAINER + kind.references()), service, kind.word() + "s", file -> file(kind, file));
         }
         attach(spec, name, service);
+        put(service, "labels", definitions.withoutStack(spec.strings(CONTAINER + "Labels")));
+        addContainer(spec.tree("TaskTemplate.ContainerSpec"), service);
         copy(spec, service, KEYS.replace("*", CONTAINER));
-        copy(spec.tree("UpdateConfig"), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
-        copy(spec.tree("RollbackConfig"), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
-        addRest(spec, service);
+        addDeploy(spec, service);
     }
 
-    private static boolean isSameName(String typed, String image) {
-        return ImageNames.tagged(ImageNames.familiar(typed)).equals(ImageNames.withoutDigest(image));
+    private void addImage(JsonObject spec, String typed, JsonObject service) {
+        String image = spec.text(CONTAINER + "Image");
+        if (!hasDigests) {
+            // `service update --image` leaves the label as it was.
+            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.image(typed));
+            service.put("image", isTyped ? typed : ImageNames.withoutDigest(image));
+            return;
+        }
+        service.put("image", image);
+        // Several platforms come from the registry, and a deployment asks it again.
+        List<JsonObject> platforms = spec.trees("TaskTemplate.Placement.Platforms");
+        if (platforms.size() == 1 && platforms.getFirst().has("Architecture")) {
+            JsonObject platform = platforms.getFirst();
+            service.put("platform", platform.text("OS") + "/" + platform.text("Architecture"));
+        }
     }
 
-    private static void addRest(JsonObject spec, JsonObject service) {
+    private static void addContainer(JsonObject container, JsonObject service) {
+        each(container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
+        for (JsonObject limit : container.trees("Ulimits")) {
+            put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
+            put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
+        }
+        put(service, "security_opt", words(container.tree("Privileges"), """
+                NoNewPrivileges=true=no-new-privileges:true Seccomp.Mode=unconfined=seccomp=unconfined
+                AppArmor.Mode=disabled=apparmor=unconfined AppArmor.Mode=default=apparmor=docker-default
+                SELinuxContext.Disable=true=label=disable"""));
+    }
+
+    private void addDeploy(JsonObject spec, JsonObject service) {
         Map.of("Global", "global", "GlobalJob", "global-job", "ReplicatedJob", "replicated-job")
                 .forEach((member, mode) -> put(service, "deploy.mode", spec.has("Mode." + member) ? mode : null));
+        put(service, "deploy.labels", definitions.withoutStack(spec.strings("Labels")));
+        copy(spec.tree("UpdateConfig"), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
+        copy(spec.tree("RollbackConfig"), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
         each(
                 spec.trees("TaskTemplate.Placement.Preferences"),
                 service,
                 "deploy.placement.preferences",
                 preference -> Map.of("spread", preference.text("Spread.SpreadDescriptor")));
+        JsonObject resources = spec.tree("TaskTemplate.Resources");
         each(
-                spec.texts(CONTAINER + "Hosts"),
+                resources.trees("Reservations.GenericResources"),
                 service,
-                "extra_hosts",
-                host -> host.replaceFirst("^(\\S+) (\\S+).*", "$2=$1"));
-        for (JsonObject limit : spec.trees(CONTAINER + "Ulimits")) {
-            put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
-            put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
-        }
-        if (spec.isTrue(CONTAINER + "Privileges.NoNewPrivileges")) {
-            service.put("security_opt", List.of("no-new-privileges:true"));
+                "deploy.resources.reservations.generic_resources",
+                resource -> Map.of(
+                        "discrete_resource_spec",
+                        WrittenKeys.of(resource.tree("DiscreteResourceSpec"), "Kind=kind Value=value").map()));
+        if (resources.at("SwapBytes") instanceof Long swap) {
+            service.put("memswap_limit", swap < 0 ? swap : swap + resources.number("Limits.MemoryBytes"));
         }
     }
 
@@ -112,34 +152,68 @@ final class WrittenProject {
                     + port.number("TargetPort")
                     + (port.has("Protocol") ? "/" + port.text("Protocol") : "");
         }
-        JsonObject written = ordered();
-        copy(port, written, "TargetPort=target PublishedPort=published Protocol=protocol PublishMode=mode");
-        String address = Text.address(port);
-        put(written, "host_ip", address.equals("*") ? null : address.replaceAll("[\\[\\]]", ""));
+        JsonObject written =
+                WrittenKeys.of(port, "TargetPort=target PublishedPort=published Protocol=protocol PublishMode=mode");
+        String name = port.text("Name");
+        int at = name.lastIndexOf('@');
+        put(written, "name", at < 0 ? name : name.substring(0, at));
+        put(written, "host_ip", at < 0 ? null : name.substring(at + 1));
         return written.map();
     }
 
     private Object mount(JsonObject mount) {
-        JsonObject written = ordered();
-        copy(mount, written, """
+        JsonObject written = WrittenKeys.of(mount, """
                 Type=type Source=source Target=target ReadOnly=read_only BindOptions.Propagation=bind.propagation
                 BindOptions.CreateMountpoint=bind.create_host_path VolumeOptions.NoCopy=volume.nocopy
                 VolumeOptions.Subpath=volume.subpath TmpfsOptions.SizeBytes=tmpfs.size TmpfsOptions.Mode=tmpfs.mode""");
+        words(mount.tree("BindOptions"), """
+                NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""")
+                .forEach(word -> put(written, "bind.recursive", word));
+        Map<String, String> labels = new TreeMap<>(mount.strings(VOLUME_LABELS));
         if (mount.text("Type").equals("volume") && mount.has("Source")) {
-            JsonObject volume = part("volumes", mount.text("Source"), mount.strings("VolumeOptions.Labels"));
-            copy(
-                    mount.tree("VolumeOptions"),
-                    volume,
-                    "DriverConfig.Name=driver DriverConfig.Options=driver_opts Labels=labels");
-            written.put("source", key(mount.text("Source")));
+            Map<String, String> common = commonLabels(mount);
+            if (definitions.isOfStack(common) || mount.has("VolumeOptions.DriverConfig")) {
+                written.put("source", definitions.volume(mount, common));
+                labels.keySet().removeAll(common.keySet());
+            } else {
+                written.put("source", definitions.external("volumes", mount.text("Source")));
+            }
         }
+        put(written, "volume.labels", labels);
         return written.map();
     }
 
+    /// The labels that all mounts of the same volume have.
+    private Map<String, String> commonLabels(JsonObject mount) {
+        Map<String, String> common = new TreeMap<>(mount.strings(VOLUME_LABELS));
+        for (JsonObject service : stack.services()) {
+            for (JsonObject other : service.trees("Spec." + CONTAINER + "Mounts")) {
+                if (other.text("Source").equals(mount.text("Source"))) {
+                    common.entrySet().retainAll(other.strings(VOLUME_LABELS).entrySet());
+                }
+            }
+        }
+        return common;
+    }
+
+    /// Only the key `tmpfs` takes options such as `exec`.
+    private static Object tmpfs(JsonObject mount) {
+        List<String> options = new ArrayList<>(words(mount, "ReadOnly=true=ro"));
+        if (mount.at("TmpfsOptions.SizeBytes") instanceof Long size) {
+            options.add("size=" + size);
+        }
+        if (mount.at("TmpfsOptions.Mode") instanceof Long mode) {
+            options.add("mode=" + Long.toOctalString(mode));
+        }
+        for (Object pair : Differences.elements(mount.at(TMPFS_OPTIONS))) {
+            options.add(Differences.elements(pair).stream().map(String::valueOf).collect(Collectors.joining("=")));
+        }
+        return mount.text("Target") + ":" + String.join(",", options);
+    }
+
     private Object file(ObjectKind kind, JsonObject reference) {
-        String name = reference.text(kind.nameMember());
-        var _ = part(kind.word() + "s", name, Map.of());
-        JsonObject written = ordered().put("source", key(name));
+        JsonObject written = JsonObject.empty()
+                .put("source", definitions.external(kind.word() + "s", reference.text(kind.nameMember())));
         put(written, "target", reference.at("File.Name"));
         put(written, "uid", reference.text("File.UID").equals("0") ? null : reference.at("File.UID"));
         put(written, "gid", reference.text("File.GID").equals("0") ? null : reference.at("File.GID"));
@@ -149,82 +223,39 @@ final class WrittenProject {
     }
 
     private void attach(JsonObject spec, String name, JsonObject service) {
-        JsonObject attached = ordered();
+        JsonObject attached = JsonObject.empty();
         for (JsonObject attachment : spec.trees("TaskTemplate.Networks")) {
             String target = attachment.text("Target");
-            JsonObject network =
-                    networks.getOrDefault(target, JsonObject.empty().put("Name", target));
-            JsonObject written = part("networks", network.text("Name"), network.strings("Labels"));
-            if (!written.has("external")) {
-                put(written, "attachable", network.isTrue("Attachable") ? true : null);
-                put(written, "internal", network.isTrue("Internal") ? true : null);
-                put(written, "driver_opts.encrypted", network.strings("Options").get("encrypted"));
-            }
-            JsonObject sorted = ordered();
+            JsonObject written = WrittenKeys.of(attachment, "DriverOpts=driver_opts");
             List<String> aliases = new ArrayList<>(attachment.texts("Aliases"));
-            aliases.remove(name);
-            each(aliases, sorted, "aliases", alias -> alias);
-            attached.put(key(network.text("Name")), sorted.map());
+            if (!NetworkSpec.OF_NODE.contains(target) && !aliases.remove(name)) {
+                written.put("use_service_name_alias", false);
+            }
+            put(written, "aliases", aliases);
+            JsonObject network = networks.get(target);
+            if (network != null) {
+                attached.put(definitions.network(network), written);
+            } else if (!target.equals(stack.defaultNetwork())) {
+                attached.put(definitions.external("networks", target), written);
+            }
         }
-        if (!attached.map().isEmpty() && !attached.map().equals(Map.of("default", Map.of()))) {
-            service.put("networks", attached.map());
-        }
-    }
-
-    /// Defines a network, volume, secret or config; its labels say whether the stack owns it.
-    private JsonObject part(String section, String name, Map<String, String> labels) {
-        boolean isOwn = stack.equals(labels.get(CurrentStack.LABEL));
-        JsonObject part = ordered();
-        put(part, "external", isOwn ? null : true);
-        put(part, "name", isOwn && name.startsWith(stack + "_") ? null : name);
-        root.make(section).put(key(name), part.map());
-        return part;
-    }
-
-    private String key(String name) {
-        return (name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name)
-                .replaceAll("[^A-Za-z0-9_.-]+", "-");
-    }
-
-    /// @param keys pairs such as `Dir=working_dir`
-    private static void copy(JsonObject from, JsonObject to, String keys) {
-        for (String pair : keys.split("\\s+", -1)) {
-            String member = pair.substring(0, pair.indexOf('='));
-            put(to, pair.substring(member.length() + 1), value(member, from));
+        if (!attached.map().equals(Map.of("default", Map.of()))) {
+            put(service, "networks", attached.map());
         }
     }
 
-    private static @Nullable Object value(String member, JsonObject from) {
-        if (member.endsWith("Labels")) {
-            Map<String, String> labels = new TreeMap<>(from.strings(member));
-            labels.keySet().removeAll(List.of(CurrentStack.LABEL, StackPlan.IMAGE_LABEL));
-            return labels.isEmpty() ? null : labels;
-        }
-        if (!(from.at(member) instanceof Long number)) {
-            return from.at(member);
-        }
-        if (member.endsWith("NanoCPUs")) {
-            return BigDecimal.valueOf(number, 9).stripTrailingZeros().toPlainString();
-        }
-        if (member.endsWith("Bytes") && number % (1 << 20) != 0) {
-            return number;
-        }
-        String text = ComposeNames.value(member, number);
-        return text.equals(number.toString()) ? number : text;
+    /// The words of the members that have a certain value.
+    ///
+    /// @param table triples such as `ReadOnly=true=ro`
+    private static List<String> words(JsonObject from, String table) {
+        return Stream.of(table.split("\\s+"))
+                .map(row -> row.split("=", 3))
+                .filter(row -> String.valueOf(from.at(row[0])).equals(row[1]))
+                .map(row -> row[2])
+                .toList();
     }
 
     private static <T> void each(List<T> given, JsonObject to, String key, Function<T, Object> form) {
-        put(to, key, given.isEmpty() ? null : given.stream().map(form).toList());
-    }
-
-    private static void put(JsonObject to, String path, @Nullable Object value) {
-        if (value != null) {
-            int dot = path.lastIndexOf('.');
-            (dot < 0 ? to : to.make(path.substring(0, dot))).put(path.substring(dot + 1), value);
-        }
-    }
-
-    private static JsonObject ordered() {
-        return new JsonObject(new LinkedHashMap<>());
+        put(to, key, given.stream().map(form).toList());
     }
 }

@@ -12,7 +12,6 @@ import io.panal.client.session.CommandFailure;
 import io.panal.client.stack.TypedFile.Note;
 import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,7 @@ public record StackEditing(ClientSession session) {
     }
 
     private Source written(RunningStack running) throws CommandFailure, IOException {
-        JsonObject project = running.project(session.engine());
+        JsonObject project = running.project(session.engine(), false);
         return new Source("written", Yaml.of(project), "", running.revision());
     }
 
@@ -123,8 +122,7 @@ public record StackEditing(ClientSession session) {
 
     private StackDeployment deployment(StackPlan plan, Change change) throws CommandFailure, IOException {
         var resolution = change.pull() ? ImagePinning.Resolution.ALWAYS : ImagePinning.Resolution.CHANGED;
-        // Without logins, nothing reads the directory.
-        var pinning = new ImagePinning(resolution, Path.of("/nonexistent"), false);
+        ImagePinning pinning = ImagePinning.withoutLogins(resolution);
         return new StackDeployment(session, TargetStack.of(plan), pinning, change.prune());
     }
 }
