@@ -99,6 +99,8 @@ nav:
           - reference/changelog.md
       - Applications:
           - reference/stacks.md
+          - reference/export.md
+          - reference/sops.md
           - reference/services.md
           - reference/scaling.md
           - reference/builder.md

@@ -9,7 +9,6 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
 import io.panal.cli.command.Subcommand;
-import io.panal.client.engine.RefusedException;
 import io.panal.client.session.CommandFailure;
 import io.panal.client.session.StandardStreams;
 import io.panal.core.codec.Release;
@@ -104,12 +103,8 @@ public final class Cli {
             return attempt(words, environment, streams);
         } catch (CommandFailure failure) {
             return failed(streams, failure.text(), failure.exitCode());
-        } catch (RefusedException refused) {
-            return failed(streams, String.valueOf(refused.getMessage()), 1);
         } catch (TemplateFailure failure) {
             return failed(streams, "template parsing error: " + failure.getMessage(), 1);
-        } catch (IOException unreachable) {
-            return failed(streams, String.valueOf(unreachable.getMessage()), 1);
         } finally {
             streams.out().flush();
             streams.err().flush();
@@ -125,7 +120,7 @@ public final class Cli {
     }
 
     private int attempt(List<String> words, Map<String, String> environment, Streams streams)
-            throws CommandFailure, IOException {
+            throws CommandFailure {
         if (isHelp(words)) {
             streams.out().print(commandLine.rootHelp());
             return 0;
@@ -135,8 +130,13 @@ public final class Cli {
             streams.out().println("Panal version " + Release.CURRENT);
             return 0;
         }
-        try (Session session = new Session(environment, streams, globals, surroundings)) {
+        var session = new Session(environment, streams, globals, surroundings);
+        try (session) {
             return commandLine.run(globals.operands(), session);
+        } catch (CommandFailure failure) {
+            return failed(streams, session.hidden().mask(failure.text()), failure.exitCode());
+        } catch (IOException failure) {
+            return failed(streams, session.hidden().mask(String.valueOf(failure.getMessage())), 1);
         }
     }
 

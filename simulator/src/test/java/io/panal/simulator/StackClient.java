@@ -1,5 +1,6 @@
 package io.panal.simulator;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.cli.Cli;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -39,12 +40,14 @@ final class StackClient {
     private final SimulatedMachine manager;
     private final List<String> changes = new ArrayList<>();
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final Map<String, String> environment;
     private Meddling meddling = (_, _) -> {};
     private int requests;
 
     StackClient(SimulatedSwarm swarm, SimulatedMachine manager) {
         this.swarm = swarm;
         this.manager = manager;
+        this.environment = new LinkedHashMap<>(Map.of("DOCKER_HOST", "tcp://" + manager, "HOME", "/nowhere"));
     }
 
     /// What happens just before a request.
@@ -117,13 +120,23 @@ final class StackClient {
         return cli(List.of()).run(words, environment(), streams(input));
     }
 
-    private int run(Subcommand.Action action) {
+    int run(Subcommand.Action action) {
         CommandUsage usage = CommandUsage.of("panal act", "", "Act", "", CommandUsage.Arity.NONE);
         return cli(List.of(new Subcommand.Leaf(usage, action))).run(List.of("act"), environment(), streams());
     }
 
-    private Map<String, String> environment() {
-        return Map.of("DOCKER_HOST", "tcp://" + manager, "HOME", "/nowhere");
+    /// Runs a command that must end with this status, and returns what it has printed.
+    String expect(int status, String command) {
+        printed();
+        int ended = panal(command.split(" "));
+        String text = printed();
+        assertThat(ended).as(text).isEqualTo(status);
+        return text;
+    }
+
+    /// The variables of the next commands, to be changed.
+    Map<String, String> environment() {
+        return environment;
     }
 
     private Streams streams() {

@@ -32,10 +32,12 @@ public final class Session implements ClientSession, AutoCloseable {
 
     private final Map<String, String> environment;
     private final Streams streams;
+    private final HiddenValues hidden = new HiddenValues();
     private final Arguments options;
     private final Surroundings surroundings;
     private @Nullable EngineClient engine;
     private @Nullable ParallelRequests requests;
+    private boolean isHidingValues;
 
     /// The program's connection to its environment.
     ///
@@ -87,12 +89,26 @@ public final class Session implements ClientSession, AutoCloseable {
 
     @Override
     public PrintStream out() {
-        return streams.out();
+        return isHidingValues ? hidden.masking(streams.out()) : streams.out();
     }
 
     @Override
     public PrintStream err() {
-        return streams.err();
+        return isHidingValues ? hidden.masking(streams.err()) : streams.err();
+    }
+
+    /// From now on, differences have no values, and the streams mask those of [#hidden].
+    public void hideValues() {
+        isHidingValues = true;
+    }
+
+    @Override
+    public boolean isHidingValues() {
+        return isHidingValues;
+    }
+
+    public HiddenValues hidden() {
+        return hidden;
     }
 
     public InputStream in() {

@@ -28,7 +28,7 @@ final class StackConfig implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure {
         StackFile file = StackFile.read(arguments, session);
         if (!arguments.isOn("quiet")) {
-            session.out().print(Yaml.of(file.read().project()));
+            session.out().print(Yaml.of(file.read().project(), session.hidden()::isIn));
         }
         // A valid file may still contain keys that a swarm cannot honour; report them here too.
         StackPlan _ = file.plan(session, Optional.empty());

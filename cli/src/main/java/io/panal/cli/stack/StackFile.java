@@ -34,7 +34,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
 
     /// @throws CommandFailure with each problem and its position
     static StackFile read(Arguments given, Session session) throws CommandFailure {
-        FileSource disk = new DiskFiles(session.in());
+        FileSource disk = new SopsFiles(new DiskFiles(session.in()), session);
         List<String> files = new ArrayList<>(given.all("file"));
         files.addAll(given.all("compose-file"));
         var request = new Request(
@@ -46,6 +46,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
                 new TreeMap<>(session.environment()));
         return switch (Projects.read(request, disk)) {
             case ReadResult.Read read -> {
+                session.hidden().except(read.project().text("name").stream().toList());
+                session.hidden().except(read.project().below("services").entries().keySet());
                 warn(session, read.remarks());
                 yield new StackFile(read, disk);
             }

@@ -121,8 +121,11 @@ final class CanonicalSpec {
                             .distinct()
                             .toList());
         }
-        // Only Docker Desktop reads it.
-        container.trees("Mounts").forEach(mount -> mount.map().remove("Consistency"));
+        for (JsonObject mount : container.trees("Mounts")) {
+            // Only Docker Desktop reads it.
+            mount.map().remove("Consistency");
+            mount.put("Source", mount.text("Source").replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", ""));
+        }
     }
 
     /// Completes the paths of files that are given by their name alone.

@@ -16,13 +16,21 @@ import org.jspecify.annotations.Nullable;
 final class Differences {
     private static final int MOST_LINES = 40;
 
-    private final List<String> lines = new ArrayList<>();
+    /// The keys whose texts are names of the swarm's objects.
+    private static final List<String> NEVER_HIDDEN = List.of("image", "ports", "networks", "secrets", "configs");
 
-    private Differences() {}
+    private final List<String> lines = new ArrayList<>();
+    private final boolean hidesValues;
+
+    private Differences(boolean hidesValues) {
+        this.hidesValues = hidesValues;
+    }
 
     /// Compares two canonical specifications.
-    static List<String> ofServices(JsonObject previous, JsonObject desired) {
-        var comparison = new Differences();
+    ///
+    /// @param hidesValues whether to hide all free texts; nothing says which of the previous ones were encrypted
+    static List<String> ofServices(JsonObject previous, JsonObject desired, boolean hidesValues) {
+        var comparison = new Differences(hidesValues);
         comparison.members("", previous, desired);
         return comparison.lines;
     }
@@ -85,8 +93,17 @@ final class Differences {
 
     private void add(String sign, String path, @Nullable Object value) {
         if (value != null) {
-            lines.add(sign + " " + ComposeNames.key(path) + ": " + ComposeNames.value(path, value));
+            lines.add(sign + " " + ComposeNames.key(path) + ": " + shown(path, value));
         }
+    }
+
+    private String shown(String path, Object value) {
+        String key = ComposeNames.key(path);
+        String text = ComposeNames.value(path, value);
+        if (!hidesValues || value instanceof Number || value instanceof Boolean || NEVER_HIDDEN.contains(key)) {
+            return text;
+        }
+        return (key.equals("environment") ? text.substring(0, text.indexOf('=') + 1) : "") + "(hidden)";
     }
 
     /// Compares two versions of a config: the lines of a text, or the names of a directory's files.

@@ -15,15 +15,18 @@ final class Preview {
     private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
 
     private final StringBuilder out = new StringBuilder();
+    private final boolean hidesValues;
 
-    private Preview() {}
+    private Preview(boolean hidesValues) {
+        this.hidesValues = hidesValues;
+    }
 
     /// Lists each object to create (`+`), change (`~`) or remove (`-`), followed by its differences.
     ///
     /// @param volumes a sentence for each volume of a changed service
     /// @return empty if nothing would change
-    static String of(Changes changes, Set<String> volumes) {
-        var preview = new Preview();
+    static String of(Changes changes, Set<String> volumes, boolean hidesValues) {
+        var preview = new Preview(hidesValues);
         changes.steps().forEach(preview::step);
         volumes.forEach(fact -> preview.line("  " + fact));
         return preview.out.toString();
@@ -44,7 +47,7 @@ final class Preview {
                 line("~ " + step.subject() + ": a new version of "
                         + source(body).orElse(FileVersions.fileOf(previous)));
                 details(
-                        kind == ObjectKind.CONFIG
+                        kind == ObjectKind.CONFIG && !hidesValues
                                 ? Differences.ofContents(bytes(previous.text("Spec.Data")), bytes(body.text("Data")))
                                 : List.of());
             }
@@ -60,7 +63,7 @@ final class Preview {
             }
             case DeploymentStep.Update update -> {
                 line("~ " + step.subject() + ": " + tasks(update));
-                details(Differences.ofServices(update.previous(), update.desired()));
+                details(Differences.ofServices(update.previous(), update.desired(), hidesValues));
             }
             case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> line("- " + step.subject());
         }

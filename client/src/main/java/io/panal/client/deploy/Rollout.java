@@ -159,7 +159,7 @@ public final class Rollout {
             JsonObject now = CanonicalSpec.of(service.tree("Spec"), Map.of());
             JsonObject first = deployed.computeIfAbsent(name, _ -> now);
             if (!isRolledBack(service) && !first.tree("TaskTemplate").equals(now.tree("TaskTemplate"))) {
-                throw StackDeployment.overtaken(service, first, now);
+                throw StackDeployment.overtaken(service, first, now, session);
             }
         }
     }

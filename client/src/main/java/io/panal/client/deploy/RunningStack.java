@@ -92,7 +92,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         // A file has only the objects that services use, and an adopted service may need a new network.
         changes.unused().clear();
         changes.parts().removeIf(step -> step.subject().equals("network " + defaultNetwork()));
-        lines.addAll(Preview.of(changes, Set.of()).lines().toList());
+        lines.addAll(Preview.of(changes, Set.of(), false).lines().toList());
         return lines;
     }
 

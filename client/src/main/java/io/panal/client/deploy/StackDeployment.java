@@ -70,7 +70,7 @@ public final class StackDeployment {
 
     private Prospect prospect(StackChanges now) {
         return new Prospect(
-                Preview.of(now.changes(), now.volumes()),
+                Preview.of(now.changes(), now.volumes(), session.isHidingValues()),
                 now.warnings(),
                 now.changes().kept(),
                 EarlyRefusals.missing(now.present(), target),
@@ -312,19 +312,19 @@ public final class StackDeployment {
                         ? before
                         : CanonicalSpec.of(before.tree("Spec"), now.present().networks());
                 if (!previous.equals(update.previous())) {
-                    throw overtaken(update.service(), previous, update.previous());
+                    throw overtaken(update.service(), previous, update.previous(), session);
                 }
             }
         }
     }
 
     /// Says what another client has changed, between two canonical specifications.
-    static CommandFailure overtaken(JsonObject service, JsonObject previous, JsonObject now) {
+    static CommandFailure overtaken(JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
         return CommandFailure.because(
                 "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
                         .formatted(
                                 service.text("Spec.Name"),
                                 service.text("UpdatedAt"),
-                                String.join("\n", Differences.ofServices(previous, now))));
+                                String.join("\n", Differences.ofServices(previous, now, session.isHidingValues()))));
     }
 }

@@ -25,6 +25,11 @@ public interface ClientSession {
     /// Whether the output goes to a terminal.
     boolean isTerminal();
 
+    /// Whether differences are printed without their values, because something was decrypted.
+    default boolean isHidingValues() {
+        return false;
+    }
+
     Instant now();
 
     /// Monotonic time for timeouts, because the clock may be changed.

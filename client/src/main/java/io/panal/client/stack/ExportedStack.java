@@ -1,5 +1,6 @@
 package io.panal.client.stack;
 
+import io.panal.client.engine.OwnRights;
 import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.TargetStack;
 import io.panal.client.engine.EngineClient;
@@ -32,6 +33,7 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
     public static ExportedStack read(ClientSession session, String stack, List<String> moreServices)
             throws CommandFailure, IOException {
         EngineClient engine = session.engine();
+        requireRight(engine, stack);
         RunningStack running = RunningStack.read(engine, stack);
         List<String> notes = new ArrayList<>();
         for (String name : running.services().isEmpty() && moreServices.isEmpty() ? List.of(stack) : moreServices) {
@@ -65,7 +67,19 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         if (stack != null) {
             throw CommandFailure.because("service %s is a part of stack %s: export that stack".formatted(name, stack));
         }
+        requireRight(engine, "");
         return service;
+    }
+
+    /// A viewer gets services without their values, and the comparison would not notice it.
+    ///
+    /// @param stack empty for services outside any
+    private static void requireRight(EngineClient engine, String stack) throws CommandFailure, IOException {
+        OwnRights rights = OwnRights.read(engine);
+        if (!rights.admin() && !rights.deploy().contains(stack)) {
+            throw CommandFailure.because(
+                    "you may export only what you may deploy, because other services' values are hidden: see `panal whoami`");
+        }
     }
 
     private static void addNotes(JsonObject spec, List<String> notes) {

@@ -1,5 +1,6 @@
 package io.panal.client.stack;
 
+import java.util.function.Predicate;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.tree.Mapping;
@@ -26,12 +27,23 @@ public final class Yaml {
 
     private static final Place NOWHERE = new Place("", 1, 1);
 
-    private final StringBuilder out = new StringBuilder();
+    /// A required variable, so that nobody deploys the placeholder as a password.
+    private static final String HIDDEN = "${HIDDEN_BY_PANAL?encrypted with sops}";
 
-    private Yaml() {}
+    private final StringBuilder out = new StringBuilder();
+    private final Predicate<String> isHidden;
+
+    private Yaml(Predicate<String> isHidden) {
+        this.isHidden = isHidden;
+    }
 
     public static String of(Mapping project) {
-        var yaml = new Yaml();
+        return of(project, _ -> false);
+    }
+
+    /// @param isHidden which values a placeholder replaces
+    public static String of(Mapping project, Predicate<String> isHidden) {
+        var yaml = new Yaml(isHidden);
         yaml.mapping(project, 0, 0);
         return yaml.out.toString();
     }
@@ -81,7 +93,7 @@ public final class Yaml {
                 out.append('\n');
                 sequence(sequence, depth);
             }
-            case Scalar scalar -> out.append(' ').append(scalar(scalar)).append('\n');
+            case Scalar scalar -> out.append(' ').append(isHidden.test(scalar.text()) ? HIDDEN : scalar(scalar)).append('\n');
         }
     }
 

@@ -26,6 +26,10 @@ class CanonicalSpecTest {
             {"TaskTemplate": {"ContainerSpec": {"Privileges": {"CredentialSpec": null, "NoNewPrivileges": false}}}} | {}
             {"TaskTemplate": {"ContainerSpec": {"Configs": [{"File": {"Name": "a"}}]}}} | {"TaskTemplate": {"ContainerSpec": {"Configs": [{"File": {"Name": "/a"}}]}}}
             {"TaskTemplate": {"ContainerSpec": {"Secrets": [{"File": {"Name": "a"}}]}}} | {"TaskTemplate": {"ContainerSpec": {"Secrets": [{"File": {"Name": "/run/secrets/a"}}]}}}
+            {"Labels": {"com.docker.stack.image": "web"}}             | {}
+            {"TaskTemplate": {"ContainerSpec": {"Image": "docker.io/library/web", "Env": ["A=2", "A=1"]}}} | {"TaskTemplate": {"ContainerSpec": {"Image": "web:latest", "Env": ["A=1"]}}}
+            {"TaskTemplate": {"ContainerSpec": {"Hosts": ["::1 a b"], "CapabilityAdd": ["kill"]}}} | {"TaskTemplate": {"ContainerSpec": {"Hosts": ["::1 a", "::1 b"], "CapabilityAdd": ["CAP_KILL"]}}}
+            {"TaskTemplate": {"ContainerSpec": {"Mounts": [{"Source": "/a//b/", "Consistency": "cached"}]}}} | {"TaskTemplate": {"ContainerSpec": {"Mounts": [{"Source": "/a/b"}]}}}
             {"Mode": {"ReplicatedJob": {"MaxConcurrent": 2}}}         | {"Mode": {"ReplicatedJob": {"MaxConcurrent": 2, "TotalCompletions": 2}}}
             """)
     void whatGoesWithoutSayingMakesNoDifference(String one, String other) throws IOException {

@@ -118,4 +118,11 @@ class TypedFileTest {
         assertThat(next.secrets()).isEmpty();
         assertThat(next.services().toString()).contains("shop_key", "B=a \"$b\" \\ #\nc");
     }
+
+    @Test
+    void theServerDecryptsNothing() {
+        var file = new TypedFile("shop", "services: {web: {image: web}}", "A=ENC[AES256_GCM,data:EA==,type:str]");
+
+        assertThat(file.plan(NEW).problems().toString()).contains("only `panal stack deploy` decrypts");
+    }
 }

@@ -1,5 +1,6 @@
 package io.panal.compose.reading;
 
+import java.util.function.Consumer;
 import io.panal.compose.tree.Place;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -18,6 +19,7 @@ final class EnvironmentFile {
     private final Function<String, Optional<String>> outside;
     private final Findings findings;
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
+    private Optional<Consumer<String>> decryptedValues = Optional.empty();
     private int at;
     private int line = 1;
     private long length;
@@ -28,6 +30,14 @@ final class EnvironmentFile {
         this.text = text.replace("\r\n", "\n");
         this.outside = outside;
         this.findings = findings;
+    }
+
+    /// Makes this a file whose messages quote nothing, because any part of a line may be a part of a password.
+    ///
+    /// @param values is told each value
+    EnvironmentFile decrypted(Consumer<String> values) {
+        decryptedValues = Optional.of(values);
+        return this;
     }
 
     /// Adds the variables to those of earlier files, and overrides these. Values may refer to the earlier
@@ -49,6 +59,7 @@ final class EnvironmentFile {
             int equals = line.indexOf('=');
             if (equals >= 0 && !line.startsWith("#")) {
                 earlier.put(line.substring(0, equals), line.substring(equals + 1));
+                decryptedValues.ifPresent(values -> values.accept(line.substring(equals + 1)));
             } else if (!line.isBlank() && !line.startsWith("#")) {
                 outside.apply(line.strip()).ifPresent(value -> earlier.put(line.strip(), value));
             }
@@ -148,7 +159,9 @@ final class EnvironmentFile {
                 findings.remark(
                         new Place(file, line, 1),
                         Trail.of(),
-                        "the variable `%s` is not set; it counts as empty".formatted(name));
+                        decryptedValues.isPresent()
+                                ? "a `$` names a variable that is not set and counts as empty: put the value in single quotes"
+                                : "the variable `%s` is not set; it counts as empty".formatted(name));
             }
         };
         return switch (Variables.replaced(value, source)) {
@@ -163,6 +176,7 @@ final class EnvironmentFile {
     private void put(String name, String value) {
         length += value.length();
         variables.put(name, value);
+        decryptedValues.ifPresent(values -> values.accept(value));
     }
 
     private static int separator(String start) {
@@ -189,6 +203,6 @@ final class EnvironmentFile {
     }
 
     private void problem(String message) {
-        findings.problem(new Place(file, line, 1), Trail.of(), message);
+        findings.problem(new Place(file, line, 1), Trail.of(), decryptedValues.isPresent() ? "this line is not valid after decryption: write it as NAME='value'" : message);
     }
 }

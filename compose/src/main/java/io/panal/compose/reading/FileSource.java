@@ -9,6 +9,16 @@ public interface FileSource {
     /// @param atMostBytes if the file is longer, the result is [Found.TooLong]
     Found read(String path, int atMostBytes);
 
+    /// Decrypts what sops has encrypted. A server must not: it would lend its keys to whoever sends a file.
+    ///
+    /// @return [Found.Content] or [Found.Unreadable]
+    default Found decrypt(byte[] content, SopsFormat format) {
+        return new Found.Unreadable("only `panal stack deploy` decrypts, with the keys of its user");
+    }
+
+    /// Is told the value of each variable of a decrypted file, also if the project is then refused.
+    default void noteDecrypted(String value) {}
+
     /// The result of reading a file.
     sealed interface Found {
         /// @param bytes the whole file; must not be changed

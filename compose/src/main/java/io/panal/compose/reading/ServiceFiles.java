@@ -67,9 +67,12 @@ final class ServiceFiles {
         if (isOptional && !texts.isThere(path)) {
             return;
         }
-        Optional<EnvironmentFile> read = texts.read(path, file.place(), trail)
+        boolean isKept = file.text(SopsFormat.KEY).equals(Optional.of(SopsFormat.KEEP));
+        Optional<EnvironmentFile> read = texts.readAsStored(path, file.place(), trail)
                 .filter(text -> growth.admits(Scalar.quoted(file.place(), text)))
-                .map(text -> new EnvironmentFile(path, text, surroundings::variable, findings));
+                .flatMap(text -> isKept
+                        ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
+                        : texts.variables(new Texts.Stored(path, text, file.place(), trail), surroundings));
         if (file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
         } else {

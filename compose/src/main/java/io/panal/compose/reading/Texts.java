@@ -36,19 +36,62 @@ final class Texts {
     Surroundings with(List<String> environmentFiles, Surroundings surroundings, Place asker, Trail trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (String file : environmentFiles) {
-            read(file, asker, trail)
-                    .ifPresent(
-                            text -> new EnvironmentFile(file, text, surroundings::variable, findings).addTo(variables));
+            readAsStored(file, asker, trail)
+                    .flatMap(text -> variables(new Stored(file, text, asker, trail), surroundings))
+                    .ifPresent(read -> read.addTo(variables));
         }
         return surroundings.extendedBy(variables);
     }
 
+    /// A file's text, which may be encrypted, and where the file is named.
+    record Stored(String path, String text, Place asker, Trail trail) {}
+
+    /// Decrypts an environment file if sops has encrypted it.
+    Optional<EnvironmentFile> variables(Stored file, Surroundings surroundings) {
+        // Git may have changed the ends of the lines, which sops cannot read then.
+        byte[] bytes = file.text().replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
+        Optional<SopsFormat> format = SopsFormat.of(bytes);
+        if (format.isEmpty()) {
+            return Optional.of(new EnvironmentFile(file.path(), file.text(), surroundings::variable, findings));
+        }
+        FileSource.Found plain = format.get().isParsed()
+                ? new FileSource.Found.Unreadable("its format is %s: encrypt lines of NAME=value as dotenv or binary"
+                        .formatted(format.get().word()))
+                : files.decrypt(bytes, format.get());
+        if (plain instanceof FileSource.Found.Unreadable(String reason)) {
+            findings.problem(
+                    file.asker(), file.trail(), "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
+            return Optional.empty();
+        }
+        return text(file.path(), plain, file.asker(), file.trail())
+                .map(text -> new EnvironmentFile(file.path(), text, surroundings::variable, findings)
+                        .decrypted(files::noteDecrypted));
+    }
+
+    /// Refuses an encrypted file: sops drops `!override` and `!reset` from a compose file.
+    ///
     /// @param asker where the file is named
     Optional<String> read(String path, Place asker, Trail trail) {
+        Optional<String> text = readAsStored(path, asker, trail);
+        if (text.isPresent() && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
+            return problem(
+                    asker,
+                    trail,
+                    "`%s` is encrypted with sops: keep it plain, and move its passwords to an encrypted secret, `env_file` or `.env`"
+                            .formatted(path));
+        }
+        return text;
+    }
+
+    Optional<String> readAsStored(String path, Place asker, Trail trail) {
         if (path.contains("://")) {
             return problem(asker, trail, "`%s` is not on this machine; fetch it first".formatted(path));
         }
-        return switch (files.read(path, FileSource.LONGEST_BYTES)) {
+        return text(path, files.read(path, FileSource.LONGEST_BYTES), asker, trail);
+    }
+
+    private Optional<String> text(String path, FileSource.Found found, Place asker, Trail trail) {
+        return switch (found) {
             case FileSource.Found.Content(byte[] bytes) -> text(path, bytes, asker, trail);
             case FileSource.Found.Missing _ -> problem(asker, trail, "there is no file `%s`".formatted(path));
             case FileSource.Found.TooLong(long bytes) ->

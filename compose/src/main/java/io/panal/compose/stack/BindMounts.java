@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.compose.reading.SopsFormat;
 import io.panal.compose.stack.ClientHost.Files;
 import io.panal.compose.stack.ClientHost.Sharing;
 import io.panal.compose.stack.CopiedFiles.Copy;
@@ -102,6 +103,12 @@ final class BindMounts {
         if (files.top().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
             mount.remark(
                     "source", "%s is empty, and tasks see new files only after a deployment".formatted(typed(mount)));
+        }
+        if (files.entries().stream().anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
+                && !Contents.staysEncrypted(mount)) {
+            mount.remark(
+                    "source",
+                    "a mount does not decrypt what sops has encrypted: make it a secret; " + SopsFormat.HOW_TO_KEEP);
         }
         copies.add(project.copies().add(name, mount, files, project));
         return Optional.empty();

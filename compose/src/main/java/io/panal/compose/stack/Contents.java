@@ -1,5 +1,7 @@
 package io.panal.compose.stack;
 
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.SopsFormat;
 import io.panal.compose.reading.FileSource.Found;
 import io.panal.core.model.Config.ConfigSpec;
 import io.panal.core.model.ContainerSpec.Mount.LogDriverLike;
@@ -18,13 +20,15 @@ final class Contents {
     static final int SECRET_BYTES = 512_000;
 
     private final Project project;
+    private final boolean isOfSecrets;
 
-    private Contents(Project project) {
+    private Contents(Project project, boolean isOfSecrets) {
+        this.isOfSecrets = isOfSecrets;
         this.project = project;
     }
 
     static List<ConfigSpec> configs(Project project) {
-        var contents = new Contents(project);
+        var contents = new Contents(project, false);
         ProjectObjects configs = project.configs();
         return configs.desired().stream()
                 .map(name -> {
@@ -36,7 +40,7 @@ final class Contents {
     }
 
     static List<SecretSpec> secrets(Project project) {
-        var contents = new Contents(project);
+        var contents = new Contents(project, true);
         ProjectObjects secrets = project.secrets();
         return secrets.desired().stream()
                 .map(name -> {
@@ -65,12 +69,37 @@ final class Contents {
     }
 
     private byte[] checked(ProjectPart part, String key, int tooManyBytes) {
-        Optional<byte[]> found = bytes(part, key, tooManyBytes);
+        Optional<byte[]> found = bytes(part, key, tooManyBytes).flatMap(stored -> plain(part, key, stored));
         found.filter(bytes -> bytes.length == 0)
                 .ifPresent(_ -> part.refuse(key, "it is empty; a swarm refuses empty configs and secrets"));
         found.filter(bytes -> bytes.length >= tooManyBytes)
                 .ifPresent(bytes -> part.refuse(key, tooLong(bytes.length, tooManyBytes)));
-        return found.orElse(new byte[0]);
+        return found.filter(bytes -> bytes.length < tooManyBytes).orElse(new byte[0]);
+    }
+
+    /// Whether the file says that what sops has encrypted is deployed as it is.
+    static boolean staysEncrypted(ProjectPart part) {
+        return part.choice(SopsFormat.KEY, List.of(SopsFormat.KEEP), word -> word).isPresent();
+    }
+
+    private Optional<byte[]> plain(ProjectPart part, String key, byte[] stored) {
+        Optional<SopsFormat> format = SopsFormat.of(stored);
+        if (format.isEmpty() || staysEncrypted(part)) {
+            return Optional.of(stored);
+        }
+        Found plain = isOfSecrets
+                ? project.files().decrypt(stored, format.get())
+                : new Found.Unreadable("`config inspect` would show its plain text: make it a secret");
+        if (plain instanceof Found.Unreadable(String reason)) {
+            part.refuse(key, "it is encrypted with sops, and %s; %s".formatted(reason, SopsFormat.HOW_TO_KEEP));
+        } else if (format.get().isParsed()) {
+            part.remark(
+                    key,
+                    ("sops has parsed it as %s, which can cut or round values: to keep each byte, encrypt the"
+                                    + " original with `--input-type binary --output-type binary`")
+                            .formatted(format.get().word()));
+        }
+        return plain instanceof Found.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
     }
 
     /// Empty after an error that is already reported.
@@ -93,7 +122,8 @@ final class Contents {
     }
 
     private Optional<byte[]> file(ProjectPart part, String path, int tooManyBytes) {
-        return switch (project.files().read(path, tooManyBytes)) {
+        // The limit is for the plain text, which is shorter than an encrypted file.
+        return switch (project.files().read(path, FileSource.LONGEST_BYTES)) {
             case Found.Content content -> Optional.of(content.bytes());
             case Found.Missing _ -> without(part, "file %s does not exist".formatted(path));
             case Found.Unreadable unreadable ->

@@ -148,6 +148,12 @@ class UsersIT {
         assertThat(said).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
     }
 
+    @Test
+    void aViewerGetsNoExportThatLacksTheValues() {
+        assertThat(panal("ana", "stack export blog").must()).contains("hello");
+        assertThat(panal("vera", "stack export blog").err()).contains("only what you may deploy");
+    }
+
     /// The daemon lists its routes, so a new one is tried too. Each names an object of `blog`, and has a broken
     /// body.
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.panal.web.cluster;
 
+import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;

@@ -1,5 +1,6 @@
 package io.panal.web.server;
 
+import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
@@ -12,7 +13,6 @@ import io.panal.http.WebSocket;
 import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.Managers;
-import io.panal.web.cluster.OwnRights;
 import io.panal.web.cluster.TaskPlace;
 import io.panal.web.http.Guard;
 import io.panal.web.http.JsonRecords;

@@ -1,0 +1,68 @@
+package io.panal.cli.command;
+
+import java.io.PrintStream;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Decrypted values, which a command does not print.
+public final class HiddenValues {
+    private static final String MARK = "(hidden)";
+
+    /// Shorter texts, such as `1`, are a part of many others.
+    private static final int SHORTEST = 4;
+
+    /// The longest first, because it may contain another.
+    private final Set<String> texts =
+            new TreeSet<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
+
+    /// Also hides the value's words, because a command is split into them, and a message escapes quotes.
+    public void add(String value) {
+        if (!value.isBlank()) {
+            texts.add(value);
+        }
+        Stream.of(value.split("[\\s\"'\\\\]+"))
+                .filter(word -> word.length() >= SHORTEST)
+                .forEach(texts::add);
+    }
+
+    /// To hide a name that the reader knows would tell that a variable has this value.
+    public void except(Collection<String> names) {
+        names.forEach(texts::remove);
+    }
+
+    /// Whether a value of a compose file may have been made from one of these.
+    public boolean isIn(String value) {
+        return texts.stream()
+                .filter(value::contains)
+                .anyMatch(text -> text.length() >= SHORTEST
+                        || Pattern.compile("(?<!\\p{Alnum})" + Pattern.quote(text) + "(?!\\p{Alnum})")
+                                .matcher(value)
+                                .find());
+    }
+
+    /// A short value is replaced only where the message quotes it.
+    public String mask(String message) {
+        String masked = message;
+        for (String text : texts) {
+            masked = text.length() >= SHORTEST
+                    ? masked.replace(text, MARK)
+                    : masked.replace('"' + text + '"', MARK).replace('`' + text + '`', MARK);
+        }
+        return masked;
+    }
+
+    /// Masks texts; bytes pass as they are.
+    PrintStream masking(PrintStream stream) {
+        return new PrintStream(stream, false, stream.charset()) {
+            @Override
+            public void print(@Nullable String text) {
+                super.print(mask(String.valueOf(text)));
+            }
+        };
+    }
+}

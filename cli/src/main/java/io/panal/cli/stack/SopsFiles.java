@@ -1,0 +1,95 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.command.Session;
+import io.panal.compose.reading.FileSource;
+import io.panal.compose.reading.SopsFormat;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/// Files that the user's `sops` program decrypts, with the user's keys. The plain text passes only through a pipe.
+final class SopsFiles implements FileSource {
+    private final FileSource files;
+    private final Session session;
+
+    /// By ciphertext. A key may ask for a passphrase or a touch, so each file is decrypted once.
+    private final Map<String, Found> decrypted = new HashMap<>();
+
+    SopsFiles(FileSource files, Session session) {
+        this.files = files;
+        this.session = session;
+    }
+
+    @Override
+    public Found read(String path, int atMostBytes) {
+        return files.read(path, atMostBytes);
+    }
+
+    @Override
+    public Found decrypt(byte[] content, SopsFormat format) {
+        session.hideValues();
+        return decrypted.computeIfAbsent(new String(content, StandardCharsets.ISO_8859_1), _ -> program()
+                .map(sops -> run(sops, content, format))
+                .orElse(new Found.Unreadable("the program `sops` is not on your PATH: install it")));
+    }
+
+    @Override
+    public void noteDecrypted(String value) {
+        session.hidden().add(value);
+    }
+
+    private Optional<Path> program() {
+        return Stream.of(session.variable("PATH").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, "sops"))
+                .filter(path -> path.isAbsolute() && Files.isRegularFile(path) && Files.isExecutable(path))
+                .findFirst();
+    }
+
+    private Found run(Path sops, byte[] content, SopsFormat format) {
+        String type = format.word();
+        var command = new ProcessBuilder(
+                sops.toString(), "--decrypt", "--input-type", type, "--output-type", type, "/dev/stdin");
+        command.environment().clear();
+        command.environment().putAll(session.environment());
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            Process process = command.start();
+            Future<byte[]> plain = scope.submit(process.getInputStream()::readAllBytes);
+            Future<byte[]> errors = scope.submit(process.getErrorStream()::readAllBytes);
+            Future<?> sent = scope.submit(() -> {
+                try (OutputStream input = process.getOutputStream()) {
+                    input.write(content);
+                    return content.length;
+                }
+            });
+            if (process.waitFor() != 0) {
+                return new Found.Unreadable(
+                        "sops ended with status %d: %s".formatted(process.exitValue(), reason(errors.get())));
+            }
+            sent.get();
+            return new Found.Content(plain.get());
+        } catch (IOException | ExecutionException failed) {
+            return new Found.Unreadable("could not run %s: %s".formatted(sops, failed.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new Found.Unreadable("interrupted");
+        }
+    }
+
+    /// On one line. For a changed file sops prints the SHA-512 of the plain values, which would confirm a guess.
+    private static String reason(byte[] errors) {
+        return new String(errors, StandardCharsets.UTF_8)
+                .replaceAll("[0-9A-F]{128}", "(hidden)")
+                .replaceAll("[\\s|]+", " ")
+                .replaceFirst("[. ]+$", "");
+    }
+}

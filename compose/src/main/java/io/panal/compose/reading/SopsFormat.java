@@ -1,0 +1,59 @@
+package io.panal.compose.reading;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The formats in which sops (3.13) stores a file. sops itself goes by the file's name, which may have changed.
+public enum SopsFormat {
+    BINARY,
+    DOTENV,
+    INI,
+    JSON,
+    YAML;
+
+    /// With the value [#KEEP] beside a file's path, the file is deployed encrypted.
+    public static final String KEY = "x-sops";
+
+    public static final String KEEP = "keep";
+
+    /// Ends a refusal.
+    public static final String HOW_TO_KEEP = "if the container decrypts it, add `x-sops: keep` beside its path";
+
+    private static final String CIPHERTEXT = "ENC[AES256_GCM,data:";
+
+    /// @return empty if sops has not encrypted this content
+    public static Optional<SopsFormat> of(byte[] content) {
+        String text = new String(content, StandardCharsets.ISO_8859_1);
+        if (!text.contains(CIPHERTEXT)) {
+            return Optional.empty();
+        }
+        if (has(text, "\\A\\s*+\\{") && has(text, "\"sops\"\\s*+:\\s*+\\{")) {
+            boolean hasOnlyData = has(text, "\\A\\s*+\\{\\s*+\"data\"\\s*+:\\s*+\"[^\"]*+\"\\s*+,\\s*+\"sops\"");
+            return Optional.of(hasOnlyData ? BINARY : JSON);
+        }
+        if (has(text, "^sops:")) {
+            return Optional.of(YAML);
+        }
+        if (has(text, "^\\[sops]")) {
+            return Optional.of(INI);
+        }
+        // Any variable counts, so that a file which has lost its last lines does not pass as plain text.
+        return has(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT)) ? Optional.of(DOTENV) : Optional.empty();
+    }
+
+    /// The value of sops's `--input-type`.
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Whether sops parses the values, so that they may come back changed.
+    public boolean isParsed() {
+        return this != BINARY && this != DOTENV;
+    }
+
+    private static boolean has(String text, String pattern) {
+        return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
+    }
+}
