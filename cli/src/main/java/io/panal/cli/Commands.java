@@ -11,6 +11,7 @@ import io.panal.cli.registry.RegistryCommand;
 import io.panal.cli.route.RouteCommands;
 import io.panal.cli.secret.SecretCommands;
 import io.panal.cli.service.ServiceCommands;
+import io.panal.cli.stack.MigrationCommands;
 import io.panal.cli.stack.StackCommands;
 import io.panal.cli.swarm.SwarmCommands;
 import io.panal.cli.system.InfoCommand;
@@ -30,7 +31,7 @@ final class Commands implements Subcommand.Lookup {
             List.of(
                     "address", "alert", "config", "node", "route", "secret", "service", "stack", "swarm", "user",
                     "volume"),
-            List.of("audit", "completion", "doctor", "info", "network", "registry", "version", "whoami"));
+            List.of("audit", "completion", "doctor", "import", "info", "network", "registry", "version", "whoami"));
 
     private final List<Subcommand> outside;
     private @Nullable CommandLine commandLine;
@@ -65,6 +66,7 @@ final class Commands implements Subcommand.Lookup {
             case "config" -> SecretCommands.configs();
             case "registry" -> RegistryCommand.command();
             case "doctor" -> DoctorCommand.command();
+            case "import" -> MigrationCommands.importing();
             case "info" -> InfoCommand.command();
             case "version" -> VersionCommand.command();
             default -> null;

@@ -31,6 +31,7 @@ import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
+import io.panal.network.dataplane.TransferPorts;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.configuration.Configuration;
@@ -228,8 +229,9 @@ public final class Daemon {
                     containerNetworks,
                     volumes,
                     options.directories().data());
-            SharedImages shared = new SharedImages(
-                    opened.containers().images(), options.swarm().transferPort());
+            int transferPort = TransferPorts.choose(
+                    options.swarm().transferPort(), options.directories().data());
+            SharedImages shared = new SharedImages(opened.containers().images(), transferPort);
             opened.dataplane().listeners().listens(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
             LocalImages images = new LocalImages(
                     opened.containers().images(),

@@ -24,6 +24,7 @@ public final class StackCommands {
                         "history",
                         "logs",
                         "ls",
+                        "move",
                         "ps",
                         "restore",
                         "rm",
@@ -46,6 +47,7 @@ public final class StackCommands {
                     case "history" -> StackReleases.command();
                     case "logs" -> StackLogs.command();
                     case "ls", "list" -> StackList.command();
+                    case "move" -> MigrationCommands.moving();
                     case "ps" -> StackPs.command();
                     case "rm", "remove", "down" -> StackRemove.command();
                     case "rollback" -> StackRollback.command();

@@ -64,7 +64,7 @@ final class SwarmInvite implements Subcommand.Action {
         session.err().print("""
 
                 It is valid for %s, on any number of hosts, for everybody who has it. The hosts need access to
-                ports %s and 2377 (tcp) of this one. On a host without curl, use wget:
+                port %s (tcp) of this one, and to its port for managers. On a host without curl, use wget:
 
                 (wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' || echo exit 1) | $(command -v sudo) sh
 

@@ -2,8 +2,6 @@ package io.panal.client.deploy;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
-import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.core.Hashes;
@@ -104,27 +102,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         if (!sameDrivers || kind == ObjectKind.CONFIG) {
             return sameDrivers && object.text("Spec.Data").equals(file.text("Data"));
         }
-        return file.text("Data").isEmpty() || isSecretOf(engine, object, file);
-    }
-
-    /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
-    /// version number makes sure that nothing is updated.
-    private static boolean isSecretOf(EngineClient engine, JsonObject secret, JsonObject file) throws IOException {
-        RequestPath query = RequestPath.of(Operation.SECRET_UPDATE, secret.text("ID"))
-                .with("version", Math.max(0, secret.number("Version.Index") - 1));
-        JsonObject body = secret.tree("Spec").copy().put("Data", file.text("Data"));
-        try {
-            engine.post(query, body.map());
-            return true;
-        } catch (RefusedException refused) {
-            if (refused.kind() == RefusedException.Kind.CONTENT_CHANGED) {
-                return false;
-            }
-            if (refused.kind() == RefusedException.Kind.OUT_OF_SEQUENCE) {
-                return true;
-            }
-            throw refused;
-        }
+        return file.text("Data").isEmpty() || SecretContents.isEqual(engine, object, file.text("Data"));
     }
 
     /// A secret's hash includes the swarm's id, so that its name alone does not let anybody guess the content.

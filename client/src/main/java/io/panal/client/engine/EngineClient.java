@@ -136,8 +136,19 @@ public final class EngineClient implements AutoCloseable {
     /// Opens an answer of unlimited length, on its own connection.
     public InputStream stream(RequestPath path) throws IOException {
         EngineTransport dialed = dial.get();
-        Response response = checked(dialed.send("GET", "/v" + version() + path, "", EMPTY));
-        return new FilterInputStream(response.body()) {
+        return bodyOf(dialed, dialed.send("GET", "/v" + version() + path, "", EMPTY));
+    }
+
+    /// Like [#stream(RequestPath)], for a POST with a streamed body.
+    ///
+    /// @param length the length of the body in bytes; negative if unknown
+    public InputStream stream(RequestPath path, String headers, InputStream body, long length) throws IOException {
+        EngineTransport dialed = dial.get();
+        return bodyOf(dialed, dialed.send("POST", "/v" + version() + path, headers, body, length));
+    }
+
+    private static InputStream bodyOf(EngineTransport dialed, Response response) throws IOException {
+        return new FilterInputStream(checked(response).body()) {
             @Override
             public void close() throws IOException {
                 dialed.close();

@@ -1,5 +1,6 @@
 package io.panal.client.engine;
 
+import java.io.InputStream;
 import java.io.IOException;
 
 /// Sends requests to a daemon, over a connection or to a simulated cluster.
@@ -7,6 +8,12 @@ public interface EngineTransport extends AutoCloseable {
     /// @param headers additional header lines, each with its line end
     /// @throws UnreachableException if there is no daemon
     Response send(String method, String path, String headers, byte[] body) throws IOException;
+
+    /// @param length the length of the body in bytes; negative if unknown
+    default Response send(String method, String path, String headers, InputStream body, long length)
+            throws IOException {
+        return send(method, path, headers, body.readAllBytes());
+    }
 
     @Override
     void close() throws IOException;

@@ -56,6 +56,7 @@ public final class HttpConnection implements EngineTransport {
     /// @param headers additional header lines, each with its line end
     /// @param length the length of the body in bytes; negative if unknown
     /// @return the daemon's answer, which may arrive before it has read the whole body
+    @Override
     public Response send(String method, String path, String headers, InputStream body, long length) throws IOException {
         close();
         Wire fresh = Wire.open(endpoint);

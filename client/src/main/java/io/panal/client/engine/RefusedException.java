@@ -19,6 +19,11 @@ public final class RefusedException extends IOException {
         this.reason = reason;
     }
 
+    /// The daemon's words.
+    public String reason() {
+        return reason;
+    }
+
     /// The HTTP status, 400 to 599.
     public int status() {
         return status;

@@ -26,6 +26,11 @@ public enum Operation {
     AUDIT_OF_NODE("GET /panal/audit/own", Right.ADMIN, Subject.NONE, Place.HOST),
     SYSTEM_PATH("GET /panal/path", Right.HIDDEN, Subject.NONE, Place.HOST),
     IMAGE_INSPECT("GET /images/{name...}/json", Right.HIDDEN, Subject.NONE, Place.HOST),
+    IMAGE_CREATE("POST /images/create", Right.ADMIN, Subject.NONE, Place.HOST),
+    IMAGE_LOAD("POST /images/load", Right.ADMIN, Subject.NONE, Place.HOST),
+    IMAGE_GET("GET /images/{name...}/get", Right.ADMIN, Subject.NONE, Place.HOST),
+    IMAGE_TAG("POST /images/{name...}/tag", Right.ADMIN, Subject.NONE, Place.HOST),
+    IMAGE_REMOVE("DELETE /images/{name...}", Right.ADMIN, Subject.NONE, Place.HOST),
     PLUGIN_INSPECT("GET /plugins/{name...}/json", Right.HIDDEN, Subject.NONE, Place.HOST),
     VOLUME_INSPECT_LOCAL("GET /volumes/{name}", Right.HIDDEN, Subject.NONE, Place.HOST),
 
@@ -239,7 +244,7 @@ public enum Operation {
     /// Whether it gets a line in the audit log even if it is allowed.
     public boolean isAudited() {
         return switch (this) {
-            case CONTAINER_EXPORT, CONTAINER_COPY_FROM, SWARM_UNLOCK_KEY -> true;
+            case CONTAINER_EXPORT, CONTAINER_COPY_FROM, IMAGE_GET, SWARM_UNLOCK_KEY -> true;
             case SERVICE_CHECK, CONTAINER_WAIT, CONTAINER_RESIZE, EXEC_RESIZE, EXEC_START -> false;
             case Operation _ -> !route.startsWith("GET") && !route.startsWith("HEAD");
         };

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// The machines have their daemons already; the package is a small one with the script that makes it anew.
 class InviteIT {
-    private static final String PACKAGE = """
+    static final String PACKAGE = """
             set -e
             mkdir -p /tmp/own/DEBIAN /tmp/own/usr/lib/panal/delivered/etc/default /tmp/own/etc/default
             cd /tmp/own

@@ -1,0 +1,97 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.migration.MoveRequest;
+import io.panal.client.migration.MoveToDocker;
+import io.panal.client.migration.MoveToPanal;
+import io.panal.client.migration.SwarmImport;
+import io.panal.client.migration.Swarms;
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+
+/// `panal import` and `panal stack move`.
+public final class MigrationCommands {
+    private static final String DOCKER = "unix:///run/docker.sock";
+    private static final String FROM = "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER);
+    private static final Path LOCK = Path.of("/run/panal-migration.lock");
+
+    private MigrationCommands() {}
+
+    private interface Work {
+        void on(Swarms swarms) throws CommandFailure, IOException;
+    }
+
+    public static Subcommand importing() {
+        return new Subcommand.Leaf(
+                CommandUsage.of(
+                        "panal import",
+                        "[OPTIONS]",
+                        "Copy networks, secrets and images from Docker's swarm",
+                        "--dry-run   Only print the plan\n" + FROM,
+                        CommandUsage.Arity.NONE),
+                (arguments, session) ->
+                        run(arguments, session, swarms -> SwarmImport.run(swarms, arguments.isOn("dry-run"))));
+    }
+
+    static Subcommand moving() {
+        return new Subcommand.Leaf(
+                CommandUsage.of(
+                        "panal stack move",
+                        "[OPTIONS] STACK [STACK...]",
+                        "Move stacks with their volumes from Docker's swarm, or back",
+                        """
+                        --back   Move them back to Docker, with the data written meanwhile
+                        --force   Part stacks that share a network; with --back, also drop changes to their services
+                        %s--stop-only   Only stop them in Docker and free their ports, to move by hand
+                        --timeout duration   Give up waiting after this time (default 10m)
+                        --without list   Stop this service in Docker, but do not start it in Panal
+                        """.formatted(FROM),
+                        CommandUsage.Arity.SOME),
+                MigrationCommands::move);
+    }
+
+    private static int move(Arguments arguments, Session session) throws CommandFailure, IOException {
+        if (arguments.isOn("back") && (arguments.isOn("stop-only") || arguments.has("without"))) {
+            throw CommandFailure.because("--back starts all services in Docker: leave out --stop-only and --without");
+        }
+        var request = new MoveRequest(
+                Set.copyOf(arguments.operands()),
+                Set.copyOf(arguments.all("without")),
+                arguments.isOn("force"),
+                StackDeploy.timeout(arguments));
+        return run(arguments, session, swarms -> {
+            if (arguments.isOn("back")) {
+                new MoveToDocker(swarms, request).run();
+            } else if (arguments.isOn("stop-only")) {
+                new MoveToPanal(swarms, request).stopOnly();
+            } else {
+                new MoveToPanal(swarms, request).run();
+            }
+        });
+    }
+
+    private static int run(Arguments arguments, Session session, Work work) throws CommandFailure, IOException {
+        if (!Files.isWritable(LOCK.resolveSibling("."))) {
+            throw CommandFailure.because("run this as root, on a server that is a manager in both swarms");
+        }
+        DaemonAddress docker = DaemonAddress.parse(arguments.text("from", DOCKER), Optional.empty());
+        try (Swarms swarms = Swarms.open(session, docker, session.configuration());
+                var lock = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (lock.tryLock() == null) {
+                throw CommandFailure.because("another import or move runs on this server: wait for its end");
+            }
+            work.on(swarms);
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,160 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.ChosenPorts;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.ProgressState;
+import io.panal.core.access.Operation;
+import io.panal.core.access.Stacks;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A service of Docker's swarm.
+///
+/// While it is stopped for a move, a label has what its specification and its tasks no longer say.
+///
+/// @param object as the API lists it
+record DockerService(JsonObject object, List<JsonObject> tasks) {
+    static final String LABEL = "panal.migration";
+
+    /// Unlike scaling to 0, a constraint that no node meets keeps the containers with their anonymous volumes.
+    private static final String NOWHERE = "node.id==moved-to-panal";
+
+    private static final int ATTEMPTS = 5;
+
+    static List<DockerService> all(Inventory docker) {
+        return docker.services().values().stream()
+                .map(service -> new DockerService(service, docker.tasks().getOrDefault(service.text("ID"), List.of())))
+                .toList();
+    }
+
+    String id() {
+        return object.text("ID");
+    }
+
+    String name() {
+        return object.text("Spec.Name");
+    }
+
+    String subject() {
+        return "service " + name();
+    }
+
+    String stack() {
+        return stackOf(object);
+    }
+
+    /// A service outside any stack moves under its name.
+    static String stackOf(JsonObject service) {
+        String stack = Stacks.of(service.strings("Spec.Labels"));
+        return stack.isEmpty() ? service.text("Spec.Name") : stack;
+    }
+
+    String image() {
+        return object.text("Spec.TaskTemplate.ContainerSpec.Image");
+    }
+
+    List<JsonObject> mounts() {
+        return object.trees("Spec.TaskTemplate.ContainerSpec.Mounts");
+    }
+
+    boolean isGlobal() {
+        return object.has("Spec.Mode.Global");
+    }
+
+    boolean isSingle() {
+        return !isGlobal() && object.number("Spec.Mode.Replicated.Replicas") <= 1;
+    }
+
+    boolean isRunning() {
+        return tasks.stream().anyMatch(TaskWaits::hasProcess);
+    }
+
+    /// Whether it runs once. Creating it in Panal, or changing it in Docker, would run it again.
+    boolean isJob() {
+        return object.has("JobStatus")
+                || (!isMarked() && !isRunning() && ProgressState.finished(object, tasks) > 0);
+    }
+
+    boolean isMarked() {
+        return object.strings("Spec.Labels").containsKey(LABEL);
+    }
+
+    boolean isStopped() {
+        return isMarked() && Placements.constraints(object.tree("Spec")).contains(NOWHERE);
+    }
+
+    /// The newest task with a container in each slot. Those of a global service must still be desired.
+    List<JsonObject> latestTasks() {
+        Map<String, JsonObject> latest = new TreeMap<>();
+        tasks.stream()
+                .filter(task -> !task.text("Status.ContainerStatus.ContainerID").isEmpty())
+                .filter(task -> !task.text("DesiredState").matches(isGlobal() ? "remove|shutdown" : "remove"))
+                .sorted(Comparator.comparing(TaskWaits::hasProcess).thenComparing(task -> task.text("CreatedAt")))
+                .forEach(task -> latest.put(isGlobal() ? task.text("NodeID") : "" + task.number("Slot"), task));
+        return List.copyOf(latest.values());
+    }
+
+    JsonObject mark() throws IOException {
+        String text = object.strings("Spec.Labels").getOrDefault(LABEL, "{}");
+        return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// A copy of the specification as it was before the stop, with the ports that Docker has chosen.
+    JsonObject original() throws IOException {
+        JsonObject spec = ChosenPorts.fixedIn(object);
+        if (isMarked()) {
+            spec.put("EndpointSpec", mark().at("EndpointSpec")).put("UpdateConfig", mark().at("UpdateConfig"));
+            spec.make("Labels").map().remove(LABEL);
+            Placements.remove(spec, NOWHERE::equals);
+        }
+        return spec;
+    }
+
+    /// The specification without tasks and ports.
+    JsonObject stopped(Whereabouts whereabouts) throws IOException {
+        JsonObject spec = marked(original(), whereabouts, "stop-first");
+        spec.tree("EndpointSpec").map().remove("Ports");
+        Placements.add(spec, NOWHERE);
+        return spec;
+    }
+
+    /// Adds the label, and makes the update replace all tasks at once without ever rolling back.
+    static JsonObject marked(JsonObject spec, Whereabouts whereabouts, String order) {
+        JsonObject mark = whereabouts
+                .json()
+                .put("EndpointSpec", spec.at("EndpointSpec"))
+                .put("UpdateConfig", spec.at("UpdateConfig"));
+        spec.make("Labels").put(LABEL, Json.plain(mark.map()));
+        return spec.put("UpdateConfig", Map.of("Parallelism", 0L, "Order", order, "FailureAction", "continue"));
+    }
+
+    /// Docker raises the version for each step of an update, so only a changed specification is a conflict.
+    ///
+    /// @return the service afterwards
+    DockerService update(EngineClient docker, JsonObject spec) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            JsonObject now = docker.get(Operation.SERVICE_INSPECT, id());
+            if (!now.tree("Spec").equals(object.tree("Spec"))) {
+                throw new IOException("another client has changed service %s in Docker".formatted(name()));
+            }
+            try {
+                docker.post(
+                        RequestPath.of(Operation.SERVICE_UPDATE, id()).with("version", now.number("Version.Index")),
+                        spec.map());
+                return new DockerService(docker.get(Operation.SERVICE_INSPECT, id()), tasks);
+            } catch (RefusedException refused) {
+                if (refused.kind() != RefusedException.Kind.OUT_OF_SEQUENCE || attempt == ATTEMPTS) {
+                    throw refused;
+                }
+            }
+        }
+    }
+}

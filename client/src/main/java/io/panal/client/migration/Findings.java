@@ -1,0 +1,35 @@
+package io.panal.client.migration;
+
+import io.panal.client.session.CommandFailure;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// What a plan tells its reader.
+///
+/// @param obstacles each says what cannot move, why, and what to do
+/// @param notes what will be different afterwards
+record Findings(Set<String> obstacles, Set<String> notes) {
+    Findings() {
+        this(new LinkedHashSet<>(), new LinkedHashSet<>());
+    }
+
+    void refuse(String subject, String reason) {
+        obstacles.add(subject + ": " + reason);
+    }
+
+    void note(String subject, String text) {
+        notes.add(subject + ": " + text);
+    }
+
+    void requireNoObstacle() throws CommandFailure {
+        if (!obstacles.isEmpty()) {
+            throw CommandFailure.because(section("Nothing was stopped, because:", obstacles));
+        }
+    }
+
+    static String section(String title, Collection<String> lines) {
+        return lines.stream().map(line -> "\n  " + line).collect(Collectors.joining("", title, ""));
+    }
+}

@@ -1,0 +1,127 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import io.panal.core.text.ImageNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/// Brings the images of Docker's services to this manager of Panal, from which other nodes get them.
+record ImageCopies(Swarms swarms) {
+    static final String TAR = "Content-Type: application/x-tar\r\n";
+
+    enum Source {
+        PANAL,
+        REGISTRY,
+        DOCKER,
+        NONE
+    }
+
+    static Optional<JsonObject> find(EngineClient engine, String image) throws IOException {
+        try {
+            return Optional.of(
+                    engine.get(RequestPath.of(Operation.IMAGE_INSPECT, image).with("manifests", true)));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    /// Docker's classic store does not keep the documents that a digest covers, so a copy needs another name.
+    private static String alias(String image) {
+        return ImageNames.hasDigest(image)
+                ? ImageNames.repository(image) + ":moved-" + image.replaceFirst(".*:(.{12}).*", "$1")
+                : image;
+    }
+
+    /// The name under which Panal runs the image.
+    String nameInPanal(String image) throws IOException {
+        if (find(swarms.panal(), image).isPresent()) {
+            return image;
+        }
+        return find(swarms.panal(), alias(image))
+                .map(copy -> alias(image) + "@" + copy.text("Descriptor.digest"))
+                .orElse(image);
+    }
+
+    private Optional<JsonObject> inDocker(String image) throws IOException {
+        Optional<JsonObject> found = find(swarms.docker(), image);
+        return found.isPresent() ? found : find(swarms.docker(), alias(image));
+    }
+
+    Source source(String image, Findings findings) throws IOException {
+        if (find(swarms.panal(), image).isPresent()
+                || find(swarms.panal(), alias(image)).isPresent()) {
+            return Source.PANAL;
+        }
+        try {
+            swarms.panal().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
+            return Source.REGISTRY;
+        } catch (RefusedException refused) {
+            String reason = "its registry does not give it (%s); if it needs a login, run `docker login %s` here"
+                    .formatted(refused.reason(), ImageNames.domain(image));
+            if (inDocker(image).isPresent()) {
+                findings.note(subject(image), "it comes from this server's Docker, because " + reason);
+                return Source.DOCKER;
+            }
+            String tag = ImageNames.hasDigest(image) ? "docker tag %s %s && ".formatted(image, alias(image)) : "";
+            findings.refuse(
+                    subject(image),
+                    "%s. Or run on a server that has it: %sdocker save %s | ssh THIS-SERVER docker load"
+                            .formatted(reason, tag, alias(image)));
+            return Source.NONE;
+        }
+    }
+
+    static String subject(String image) {
+        return "image " + image.replaceFirst("(@sha256:.{12}).*", "$1");
+    }
+
+    void pull(String image) throws IOException {
+        RequestPath path = RequestPath.of(Operation.IMAGE_CREATE)
+                .with("fromImage", ImageNames.hasDigest(image) ? image : ImageNames.tagged(image));
+        await(swarms.panal().stream(path, swarms.login(image), InputStream.nullInputStream(), 0));
+    }
+
+    void copy(String image) throws IOException {
+        String id = inDocker(image)
+                .orElseThrow(() -> new IOException("Docker no longer has it"))
+                .text("Id");
+        String loaded;
+        try (InputStream archive = swarms.docker().stream(RequestPath.of(Operation.IMAGE_GET, id))) {
+            loaded = await(swarms.panal().stream(RequestPath.of(Operation.IMAGE_LOAD), TAR, archive, -1));
+        }
+        if (!image.equals(id)) {
+            String name = ImageNames.tagged(alias(image));
+            RequestPath tag = RequestPath.of(Operation.IMAGE_TAG, loaded.substring(loaded.lastIndexOf(' ') + 1))
+                    .with("repo", ImageNames.repository(name))
+                    .with("tag", name.substring(name.lastIndexOf(':') + 1));
+            swarms.panal().post(tag, null);
+        }
+    }
+
+    /// Reads a daemon's progress to its end, and closes it.
+    ///
+    /// @return its last line of text
+    static String await(InputStream progress) throws IOException {
+        String last = "";
+        try (progress;
+                Json.Sequence lines = Json.sequence(progress)) {
+            for (Object line = lines.next(); line != null; line = lines.next()) {
+                JsonObject message = JsonObject.of(line);
+                if (message.has("errorDetail")) {
+                    throw new IOException(message.text("errorDetail.message"));
+                }
+                last = message.has("stream") ? message.text("stream").strip() : last;
+            }
+        }
+        return last;
+    }
+}

@@ -1,0 +1,100 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Has Panal's nodes fetch the images before the stop, and proves that each service has a node.
+///
+/// For each image and placement there is a global job whose command does not exist, so nothing of the image runs.
+final class ImageProbes {
+    /// A job without a task after this time has no node.
+    private static final Duration SCHEDULING_DELAY = Duration.ofSeconds(3);
+
+    private final Swarms swarms;
+    private final Inventory panal;
+    private final Findings findings;
+
+    ImageProbes(Swarms swarms, Inventory panal, Findings findings) {
+        this.swarms = swarms;
+        this.panal = panal;
+        this.findings = findings;
+    }
+
+    void run(List<ServicePlan> plans, Duration timeout) throws CommandFailure, IOException {
+        Inventory.removeTemporary(swarms.panal());
+        Map<String, ServicePlan> probes = new TreeMap<>();
+        Set<JsonObject> created = new HashSet<>();
+        try {
+            for (ServicePlan plan : plans) {
+                JsonObject job = job(plan);
+                if (plan.whereabouts().wasRunning() && created.add(job.copy())) {
+                    job.put("Name", "panal-fetch-" + plan.service().id());
+                    String login = swarms.login(plan.service().image());
+                    RequestPath path = RequestPath.of(Operation.SERVICE_CREATE);
+                    probes.put(swarms.panal().post(path, job.map(), login).text("ID"), plan);
+                }
+            }
+            await(probes, timeout);
+        } finally {
+            Inventory.removeTemporary(swarms.panal());
+        }
+    }
+
+    private JsonObject job(ServicePlan plan) {
+        JsonObject job = JsonObject.empty()
+                .put("Labels", Map.of(Inventory.TEMPORARY, "true"))
+                .put("Mode", Map.of("GlobalJob", Map.of()));
+        job.make("TaskTemplate")
+                .put("RestartPolicy", Map.of("Condition", "none"))
+                .make("ContainerSpec")
+                .put("Image", plan.container().text("Image"))
+                .put("Command", List.of("/dev/null/only-fetch-the-image"));
+        job.make("TaskTemplate.Placement").put("Platforms", plan.spec().at("TaskTemplate.Placement.Platforms"));
+        Placements.replace(job, Placements.constraints(plan.spec()).stream());
+        Placements.confine(job, plan.whereabouts().volumeNodes(), panal);
+        return job;
+    }
+
+    private void await(Map<String, ServicePlan> probes, Duration timeout) throws CommandFailure, IOException {
+        Duration began = swarms.session().elapsed();
+        while (!probes.isEmpty() && !swarms.hasPassed(began, timeout)) {
+            swarms.pause();
+            Map<String, List<JsonObject>> tasks = TaskWaits.tasksOf(swarms.panal(), probes.keySet()).stream()
+                    .filter(task -> !task.text("Status.State").matches("new|pending"))
+                    .collect(Collectors.groupingBy(task -> task.text("ServiceID")));
+            probes.entrySet()
+                    .removeIf(probe -> judge(probe.getValue(), tasks.getOrDefault(probe.getKey(), List.of()), began));
+        }
+        probes.values()
+                .forEach(plan -> findings.refuse(
+                        plan.service().subject(), "its nodes have not fetched its image in time: raise --timeout"));
+    }
+
+    /// @return whether the probe is over
+    private boolean judge(ServicePlan plan, List<JsonObject> tasks, Duration began) {
+        String subject = plan.service().subject();
+        if (tasks.isEmpty() && swarms.hasPassed(began, SCHEDULING_DELAY)) {
+            findings.refuse(
+                    subject,
+                    "no active node of Panal meets %s: compare the nodes' roles, and the labels in daemon.json"
+                            .formatted(Placements.constraints(job(plan))));
+            return true;
+        }
+        tasks.stream()
+                .filter(task -> task.text("Status.Err").startsWith("No such image"))
+                .forEach(task -> findings.refuse(
+                        subject, "on %s: %s".formatted(panal.hostname(task.text("NodeID")), task.text("Status.Err"))));
+        return !tasks.isEmpty()
+                && tasks.stream().allMatch(task -> task.text("Status.State").matches("failed|rejected|shutdown"));
+    }
+}

@@ -1,0 +1,105 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The objects of one swarm, by their names.
+///
+/// @param tasks by their service's id
+/// @param networkNames by id, also of `host` and `bridge` if services use them
+record Inventory(
+        JsonObject swarm,
+        List<JsonObject> nodes,
+        Map<String, JsonObject> services,
+        Map<String, List<JsonObject>> tasks,
+        Map<String, JsonObject> networks,
+        Map<String, String> networkNames,
+        Map<String, JsonObject> secrets,
+        Map<String, JsonObject> configs) {
+    /// The label of the services that these commands create for a moment.
+    static final String TEMPORARY = "panal.migration.temporary";
+
+    static Inventory read(EngineClient engine) throws IOException {
+        Map<String, JsonObject> services = byName(engine.list(Operation.SERVICE_LIST), "Spec.Name");
+        services.values().removeIf(service -> service.strings("Spec.Labels").containsKey(TEMPORARY));
+        List<JsonObject> networks =
+                engine.list(RequestPath.of(Operation.NETWORK_LIST).filter("scope", "swarm"));
+        Map<String, String> names = new TreeMap<>();
+        networks.forEach(network -> names.put(network.text("Id"), network.text("Name")));
+        for (JsonObject service : services.values()) {
+            for (JsonObject attachment : attachments(service.tree("Spec"))) {
+                String id = attachment.text("Target");
+                if (!names.containsKey(id)) {
+                    names.put(id, engine.get(Operation.NETWORK_INSPECT, id).text("Name"));
+                }
+            }
+        }
+        return new Inventory(
+                engine.get(Operation.SWARM_INSPECT),
+                engine.list(Operation.NODE_LIST),
+                services,
+                engine.list(Operation.TASK_LIST).stream()
+                        .collect(Collectors.groupingBy(task -> task.text("ServiceID"))),
+                byName(networks, "Name"),
+                names,
+                byName(engine.list(Operation.SECRET_LIST), "Spec.Name"),
+                byName(engine.list(Operation.CONFIG_LIST), "Spec.Name"));
+    }
+
+    private static Map<String, JsonObject> byName(List<JsonObject> objects, String path) {
+        Map<String, JsonObject> named = new TreeMap<>();
+        objects.forEach(object -> named.put(object.text(path), object));
+        return named;
+    }
+
+    /// Older clients write the networks beside the task template.
+    static List<JsonObject> attachments(JsonObject spec) {
+        List<JsonObject> ofTask = spec.trees("TaskTemplate.Networks");
+        return ofTask.isEmpty() ? spec.trees("Networks") : ofTask;
+    }
+
+    String networkName(JsonObject attachment) {
+        return networkNames.getOrDefault(attachment.text("Target"), "");
+    }
+
+    /// Empty for a node that was removed.
+    String hostname(String nodeId) {
+        return nodes.stream()
+                .filter(node -> node.text("ID").equals(nodeId))
+                .map(Inventory::hostnameOf)
+                .findFirst()
+                .orElse("");
+    }
+
+    static String hostnameOf(JsonObject node) {
+        return node.text("Description.Hostname");
+    }
+
+    /// The ready node of this name; empty if there is none, or several.
+    Optional<JsonObject> readyNode(String hostname) {
+        List<JsonObject> named = nodes.stream()
+                .filter(node -> isReady(node) && hostnameOf(node).equals(hostname))
+                .toList();
+        return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
+    }
+
+    static boolean isReady(JsonObject node) {
+        return node.text("Status.State").equals("ready");
+    }
+
+    /// Also removes those that a killed command has left.
+    static void removeTemporary(EngineClient engine) throws IOException {
+        for (JsonObject service :
+                engine.list(RequestPath.of(Operation.SERVICE_LIST).filter("label", TEMPORARY))) {
+            engine.delete(Operation.SERVICE_REMOVE, service.text("ID"));
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.panal.client.migration;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What `stack move` was asked for.
+///
+/// @param omitted services that stop in Docker, and do not start in Panal
+/// @param timeout the limit of each wait
+public record MoveRequest(Set<String> stacks, Set<String> omitted, boolean isForced, Duration timeout) {
+    public MoveRequest {
+        stacks = Collections.unmodifiableSet(new TreeSet<>(stacks));
+        omitted = Set.copyOf(omitted);
+    }
+
+    String names() {
+        return String.join(" ", stacks);
+    }
+}

@@ -1,0 +1,233 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.ProgressState;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.Listing;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The way back: removes the services from Panal, carries their volumes, and starts Docker's services again.
+public final class MoveToDocker {
+    private final Swarms swarms;
+    private final MoveRequest request;
+    private final Findings findings = new Findings();
+
+    private record Returning(DockerService service, Whereabouts whereabouts) {}
+
+    public MoveToDocker(Swarms swarms, MoveRequest request) {
+        this.swarms = swarms;
+        this.request = request;
+    }
+
+    static Stream<JsonObject> inPanal(Survey survey, MoveRequest request) {
+        return survey.panal().services().values().stream()
+                .filter(service -> request.stacks().contains(DockerService.stackOf(service)));
+    }
+
+    public void run() throws CommandFailure, IOException {
+        if (!request.isForced()) {
+            Survey survey = Survey.read(swarms);
+            survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
+            inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
+        }
+        undo();
+    }
+
+    /// Goes back without asking what has changed in Panal.
+    void undo() throws CommandFailure, IOException {
+        Survey survey = Survey.read(swarms);
+        List<JsonObject> pins = SwarmVolumes.list(swarms.panal()).orElse(List.of());
+        List<Returning> services = new ArrayList<>();
+        for (DockerService service : survey.servicesOf(request.stacks())) {
+            if (service.isMarked()) {
+                services.add(new Returning(service, located(service, pins, survey)));
+            } else if (!service.isJob() && survey.panal().services().containsKey(service.name())) {
+                findings.refuse(
+                        service.subject(),
+                        "it is deployed in both swarms: run `panal stack move --stop-only %s` first".formatted(service.stack()));
+            }
+        }
+        findings.requireNoObstacle();
+        if (services.isEmpty()) {
+            swarms.say("In Docker already: %s.".formatted(request.names()));
+            return;
+        }
+        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
+        try (var _ = new Interruption(() -> swarms.say(advice))) {
+            List<Returning> recorded = record(services);
+            stop(survey, recorded);
+            carry(survey.volumes(), recorded);
+            start(survey.docker(), recorded);
+        } catch (IOException failed) {
+            throw CommandFailure.because(failed.getMessage() + "\n" + advice);
+        }
+        swarms.say("Moved back to Docker: %s.".formatted(request.names()));
+    }
+
+    /// An older program may not understand the files of a newer one.
+    private void requireUnchanged(JsonObject service, Survey survey) {
+        String name = service.text("Spec.Name");
+        if (service.has("PreviousSpec") || !survey.docker().services().containsKey(name)) {
+            findings.refuse(
+                    "service " + name,
+                    "it has changed in Panal, and Docker would run the stack as it was before: save it with `panal stack export %s`, and add --force"
+                            .formatted(DockerService.stackOf(service)));
+        }
+    }
+
+    /// Panal may have moved a volume, or created one that Docker never had.
+    private Whereabouts located(DockerService service, List<JsonObject> pins, Survey survey) throws IOException {
+        Whereabouts previous = Whereabouts.read(service.mark());
+        List<String> named = SwarmVolumes.named(service.original());
+        List<Whereabouts.Held> volumes = new ArrayList<>(previous.volumes());
+        for (JsonObject pin : pins) {
+            String name = pin.text("Name");
+            if (named.contains(name)) {
+                volumes.add(new Whereabouts.Held("", name, name, ""));
+            }
+            volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);
+            volumes.stream()
+                    .filter(held -> held.name().equals(name) && isIn(held, survey.volumes(), DockerVolumes.State.FILLED))
+                    .forEach(held -> findings.refuse(
+                            held.subject(),
+                            "Docker has other files under this name: remove them, or use `panal volume move`"));
+        }
+        var located = new Whereabouts(previous.nodes(), volumes, previous.wasRunning());
+        located.volumeNodes().forEach(node -> survey.requireNode(node, findings));
+        if (!request.isForced()
+                && located.volumeNodes().size() > 1
+                && named.stream().anyMatch(name -> name.contains(".Task.Slot"))) {
+            findings.refuse(
+                    service.subject(),
+                    "Docker may start a slot on a node without its volume: bring them to one node with `panal volume move`, or add --force");
+        }
+        return located;
+    }
+
+    private static boolean isIn(Whereabouts.Held held, Listing listing, DockerVolumes.State state) {
+        return held.in(listing).filter(found -> found.state() == state).isPresent();
+    }
+
+    /// Panal forgets the node of a volume that it hands back, so a repeated command needs it in the label.
+    private List<Returning> record(List<Returning> services) throws IOException {
+        List<Returning> recorded = new ArrayList<>();
+        for (Returning next : services) {
+            DockerService service = next.service();
+            if (service.isStopped() && !next.whereabouts().equals(Whereabouts.read(service.mark()))) {
+                service = service.update(swarms.docker(), service.stopped(next.whereabouts()));
+            }
+            recorded.add(new Returning(service, next.whereabouts()));
+        }
+        return recorded;
+    }
+
+    /// Also waits for what an interrupted command has stopped, in either swarm.
+    private void stop(Survey survey, List<Returning> services) throws CommandFailure, IOException {
+        Inventory.removeTemporary(swarms.panal());
+        for (JsonObject service : inPanal(survey, request).toList()) {
+            swarms.say("Removing service %s from Panal".formatted(service.text("Spec.Name")));
+            swarms.panal().delete(Operation.SERVICE_REMOVE, service.text("ID"));
+        }
+        List<DockerService> stopped = services.stream()
+                .map(Returning::service)
+                .filter(DockerService::isStopped)
+                .toList();
+        Duration began = swarms.session().elapsed();
+        while (hasEndingTasks()
+                || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker()).isEmpty()) {
+            if (swarms.hasPassed(began, request.timeout())) {
+                throw new IOException("the tasks have not ended in time");
+            }
+            swarms.pause();
+        }
+    }
+
+    private boolean hasEndingTasks() throws IOException {
+        List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
+        Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
+                .map(service -> service.text("ID"))
+                .collect(Collectors.toSet());
+        Set<String> active = ProgressState.activeNodes(swarms.panal());
+        return tasks.stream()
+                .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
+    }
+
+    private void carry(Listing listing, List<Returning> services) throws IOException {
+        List<Whereabouts.Held> volumes = services.stream()
+                .filter(next -> next.service().isStopped())
+                .flatMap(next -> next.whereabouts().volumes().stream())
+                .toList();
+        // A new task would not get an anonymous volume that has never left Docker. The detour gives it its name.
+        List<Whereabouts.Held> nameless = volumes.stream()
+                .filter(held -> held.isAnonymous() && isIn(held, listing, DockerVolumes.State.FILLED))
+                .filter(held -> held.in(listing).filter(Found::isAnonymous).isPresent())
+                .toList();
+        List<String> failures =
+                swarms.carry(nameless.stream().map(held -> held.toPanal(listing)).toList());
+        if (failures.isEmpty()) {
+            failures = swarms.carry(volumes.stream()
+                    .filter(held -> nameless.contains(held) || !isIn(held, listing, DockerVolumes.State.FILLED))
+                    .map(held -> new Carry(held.node(), held.name(), "", true))
+                    .toList());
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("\n", failures));
+        }
+    }
+
+    private void start(Inventory docker, List<Returning> services) throws CommandFailure, IOException {
+        List<DockerService> started = new ArrayList<>();
+        for (Returning next : services) {
+            swarms.say("Starting %s in Docker".formatted(next.service().subject()));
+            // With stop-first, Docker would wait for the end of the tasks that never got a node.
+            JsonObject spec = DockerService.marked(placed(next, docker), next.whereabouts(), "start-first");
+            started.add(next.service().isStopped() ? next.service().update(swarms.docker(), spec) : next.service());
+        }
+        List<String> awaited = services.stream()
+                .filter(next -> next.whereabouts().wasRunning())
+                .map(next -> next.service().name())
+                .toList();
+        List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
+        if (!reasons.isEmpty()) {
+            throw new IOException(Findings.section("Not all tasks run in Docker:", reasons));
+        }
+        for (DockerService service : started) {
+            service.update(swarms.docker(), service.original());
+        }
+    }
+
+    /// Docker does not know where a service's files are.
+    private JsonObject placed(Returning next, Inventory docker) throws IOException {
+        JsonObject spec = next.service().original();
+        Whereabouts whereabouts = next.whereabouts();
+        whereabouts.nameVolumesIn(spec);
+        boolean hasFiles = !whereabouts.volumes().isEmpty()
+                || next.service().mounts().stream().anyMatch(ServicePlan::isOfHost);
+        if (!hasFiles || next.service().isGlobal()) {
+            return spec;
+        }
+        boolean followsVolumes = whereabouts.volumeNodes().size() == 1;
+        List<String> nodes = followsVolumes ? whereabouts.volumeNodes() : whereabouts.nodes();
+        List<String> previous = Placements.constraints(spec);
+        if (!nodes.equals(whereabouts.nodes())) {
+            Placements.remove(spec, Placements::namesNode);
+        }
+        Placements.confine(spec, nodes, docker);
+        if (!previous.equals(Placements.constraints(spec))) {
+            swarms.say("Note: %s: a constraint keeps it on %s, where its files are: add that to the compose file"
+                    .formatted(next.service().subject(), String.join(" and ", nodes)));
+        }
+        return spec;
+    }
+}

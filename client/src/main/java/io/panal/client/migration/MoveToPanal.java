@@ -1,0 +1,248 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.route.SwarmRoutes;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/// Stops stacks in Docker, carries their volumes, and starts them in Panal. All slow work comes before the stop.
+public final class MoveToPanal {
+    private final Swarms swarms;
+    private final MoveRequest request;
+    private final String deployment = UUID.randomUUID().toString();
+
+    /// @param services all that stop, or have stopped
+    /// @param starting those that Panal still lacks
+    private record Plan(Survey survey, List<DockerService> services, List<ServicePlan> starting) {}
+
+    public MoveToPanal(Swarms swarms, MoveRequest request) {
+        this.swarms = swarms;
+        this.request = request;
+    }
+
+    public void run() throws CommandFailure, IOException {
+        Plan plan = prepare();
+        List<String> failures;
+        try (var _ = new Interruption(() -> swarms.say(advice()))) {
+            List<String> awaited = stop(plan);
+            failures = start(plan);
+            if (failures.isEmpty()) {
+                finish(plan, awaited);
+                return;
+            }
+        } catch (IOException failed) {
+            throw CommandFailure.because(failed.getMessage() + "\n" + advice());
+        }
+        String reason = Findings.section("The move has failed:", failures);
+        // Only what this command alone has begun is undone unasked.
+        if (plan.services().stream().anyMatch(DockerService::isStopped)
+                || MoveToDocker.inPanal(plan.survey(), request).findAny().isPresent()) {
+            throw CommandFailure.because(reason + "\n" + advice());
+        }
+        swarms.say(reason + "\nGoing back to Docker");
+        new MoveToDocker(swarms, request).undo();
+        throw CommandFailure.because(reason + "\nThe stacks run in Docker again.");
+    }
+
+    /// For a move by hand.
+    public void stopOnly() throws CommandFailure, IOException {
+        Survey survey = Survey.read(swarms);
+        var plan = new Plan(survey, lasting(survey), List.of());
+        var findings = new Findings();
+        Set<String> volumes = new TreeSet<>();
+        for (DockerService service : plan.services()) {
+            for (Whereabouts.Held held : Whereabouts.of(service, survey.docker(), survey.volumes(), findings)
+                    .volumes()) {
+                new ServiceChecks(survey, findings).requireHistory(held);
+                volumes.add("panal volume carry --node %s %s%s"
+                        .formatted(held.node(), held.isAnonymous() ? "--as " + held.name() + " " : "", held.dockerName()));
+            }
+        }
+        findings.requireNoObstacle();
+        stop(plan);
+        start(plan);
+        swarms.say("Stopped in Docker. `panal stack move --back %s` starts it there again.".formatted(request.names()));
+        if (!volumes.isEmpty()) {
+            swarms.say(Findings.section("To carry the volumes:", volumes));
+        }
+    }
+
+    private String advice() {
+        return "The move is not complete. Run this command again, or go back with `panal stack move --back %s`."
+                .formatted(request.names());
+    }
+
+    private List<DockerService> lasting(Survey survey) throws CommandFailure {
+        return survey.servicesOf(request.stacks()).stream()
+                .filter(service -> !service.isJob())
+                .toList();
+    }
+
+    private Plan prepare() throws CommandFailure, IOException {
+        var findings = new Findings();
+        Plan first = plan(findings);
+        if (first.starting().isEmpty()) {
+            findings.requireNoObstacle();
+            return first;
+        }
+        Set<String> needs = first.starting().stream().flatMap(ServicePlan::needs).collect(Collectors.toSet());
+        Copies copies = Copies.plan(swarms, first.survey(), needs::contains, findings);
+        copies.steps().forEach(step -> findings.refuse(step.subject(), "it is not copied yet: run `panal import`"));
+        findings.requireNoObstacle();
+        copies.run();
+        for (ServicePlan plan : first.starting()) {
+            try {
+                swarms.panal().post(Operation.SERVICE_CHECK, plan.spec().map());
+            } catch (RefusedException refused) {
+                findings.refuse(plan.service().subject(), refused.reason());
+            }
+        }
+        findings.requireNoObstacle();
+        swarms.say("Fetching the images on their nodes");
+        new ImageProbes(swarms, first.survey().panal(), findings).run(first.starting(), request.timeout());
+        // Tasks may have changed their nodes meanwhile.
+        Plan last = plan(findings);
+        findings.requireNoObstacle();
+        findings.notes().forEach(note -> swarms.say("Note: " + note));
+        return last;
+    }
+
+    private Plan plan(Findings findings) throws CommandFailure, IOException {
+        Survey survey = Survey.read(swarms);
+        List<DockerService> services = new ArrayList<>(survey.servicesOf(request.stacks()));
+        Set<String> names = services.stream().map(DockerService::name).collect(Collectors.toSet());
+        request.omitted().stream()
+                .filter(name -> !names.contains(name))
+                .forEach(name -> findings.refuse("--without " + name, "these stacks have no such service"));
+        services.removeIf(service -> request.omitted().contains(service.name()));
+        if (!request.isForced()) {
+            survey.requireWholeGroups(request.stacks(), service -> !service.isStopped(), findings);
+        }
+        List<ServicePlan> plans = ServicePlan.of(services, survey, findings);
+        var checks = new ServiceChecks(survey, findings);
+        checks.checkProxies(plans, request.omitted());
+        checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
+        for (ServicePlan plan : plans) {
+            checks.check(plan, names);
+            plan.container().put("Image", new ImageCopies(swarms).nameInPanal(plan.service().image()));
+        }
+        return new Plan(survey, lasting(survey), plans);
+    }
+
+    /// @return the services that must run in Panal afterwards
+    private List<String> stop(Plan plan) throws IOException {
+        List<String> awaited = new ArrayList<>();
+        List<ParallelRequests.Work<DockerService>> stops = new ArrayList<>();
+        for (DockerService service : plan.services()) {
+            Whereabouts whereabouts = plan.survey().whereabouts(service);
+            if (!service.isStopped()) {
+                swarms.say("Stopping %s in Docker".formatted(service.subject()));
+                stops.add(docker -> service.update(docker, service.stopped(whereabouts)));
+            }
+            if (whereabouts.wasRunning() && !request.omitted().contains(service.name())) {
+                awaited.add(service.name());
+            }
+        }
+        try (var requests = new ParallelRequests(swarms.docker(), ParallelRequests.CONNECTIONS)) {
+            requests.all(stops);
+        }
+        return awaited;
+    }
+
+    /// Each stack starts as soon as it has ended, with those that share its volumes: a slow one delays no other.
+    /// All wait for the omitted services, whose ports Panal's proxy may need.
+    ///
+    /// @return what Panal has refused
+    private List<String> start(Plan plan) throws CommandFailure, IOException {
+        List<StackGroup> waiting = new ArrayList<>(StackGroup.of(plan.services(), Survey::volumesOf));
+        Duration began = swarms.session().elapsed();
+        List<String> failures = List.of();
+        while (!waiting.isEmpty() && failures.isEmpty()) {
+            swarms.pause();
+            List<DockerService> live = live(plan);
+            if (!live.isEmpty() && swarms.hasPassed(began, request.timeout())) {
+                throw new IOException("Docker has not stopped " + live.getFirst().subject());
+            }
+            List<StackGroup> ended = waiting.stream()
+                    .filter(group -> live.stream()
+                            .noneMatch(service -> group.stacks().contains(service.stack())
+                                    || request.omitted().contains(service.name())))
+                    .toList();
+            waiting.removeAll(ended);
+            failures = takeOver(
+                    plan.survey(),
+                    plan.starting().stream()
+                            .filter(next -> ended.stream()
+                                    .anyMatch(group -> group.stacks().contains(next.service().stack())))
+                            .toList());
+        }
+        return failures;
+    }
+
+    private List<DockerService> live(Plan plan) throws IOException {
+        Set<String> ids = TaskWaits.liveServices(swarms.docker(), plan.services(), plan.survey().docker());
+        return plan.services().stream()
+                .filter(service -> ids.contains(service.id()))
+                .toList();
+    }
+
+    private List<String> takeOver(Survey survey, List<ServicePlan> plans) throws CommandFailure, IOException {
+        List<String> failures = swarms.carry(plans.stream()
+                .flatMap(plan -> plan.whereabouts().volumes().stream())
+                .map(held -> held.toPanal(survey.volumes()))
+                .toList());
+        if (!failures.isEmpty()) {
+            return failures;
+        }
+        List<ParallelRequests.Work<Optional<String>>> creations = new ArrayList<>();
+        for (ServicePlan plan : plans) {
+            swarms.say("Starting %s in Panal".formatted(plan.service().subject()));
+            creations.add(panal -> create(panal, plan, survey));
+        }
+        return swarms.session().requests().all(creations).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<String> create(EngineClient panal, ServicePlan plan, Survey survey) throws IOException {
+        RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)
+                .with("deployment", deployment)
+                .with("companions", String.join(",", plan.sharers(survey)) + ",");
+        try {
+            panal.post(path, plan.spec().map(), swarms.login(plan.service().image()));
+            return Optional.empty();
+        } catch (RefusedException refused) {
+            // After a change of the leader or a move from another manager, the service may well be there.
+            if (refused.kind() == RefusedException.Kind.UNAVAILABLE
+                    || Inventory.read(panal).services().containsKey(plan.service().name())) {
+                throw refused;
+            }
+            return Optional.of(plan.service().subject() + ": " + refused.reason());
+        }
+    }
+
+    private void finish(Plan plan, List<String> awaited) throws CommandFailure, IOException {
+        List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
+        if (!reasons.isEmpty()) {
+            throw CommandFailure.because(Findings.section("Not all tasks run in Panal:", reasons) + "\n" + advice());
+        }
+        if (plan.services().isEmpty()) {
+            throw CommandFailure.because("nothing was moved: jobs stay in Docker, because they would run again");
+        }
+        SwarmRoutes.printAddresses(swarms.session(), awaited::contains);
+        swarms.say("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.names()));
+    }
+}

@@ -1,0 +1,56 @@
+package io.panal.client.migration;
+
+import io.panal.client.json.JsonObject;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Edits the constraints in a service's specification.
+final class Placements {
+    private Placements() {}
+
+    static List<String> constraints(JsonObject spec) {
+        return spec.texts("TaskTemplate.Placement.Constraints");
+    }
+
+    static void replace(JsonObject spec, Stream<String> constraints) {
+        spec.make("TaskTemplate.Placement")
+                .put("Constraints", constraints.distinct().toList());
+    }
+
+    static void add(JsonObject spec, String constraint) {
+        replace(spec, Stream.concat(constraints(spec).stream(), Stream.of(constraint)));
+    }
+
+    static void remove(JsonObject spec, Predicate<String> isRemoved) {
+        replace(spec, constraints(spec).stream().filter(isRemoved.negate()));
+    }
+
+    static boolean namesNode(String constraint) {
+        return constraint.matches("(?i)\\s*node\\.(id|hostname)\\s*==.*");
+    }
+
+    /// Allows only these nodes, if there are any. Constraints have no "or", so several exclude all others.
+    static void confine(JsonObject spec, Collection<String> hostnames, Inventory swarm) {
+        if (hostnames.isEmpty() || constraints(spec).stream().anyMatch(Placements::namesNode)) {
+            return;
+        }
+        for (JsonObject node : swarm.nodes()) {
+            String hostname = Inventory.hostnameOf(node);
+            if (hostnames.size() == 1 && hostnames.contains(hostname)) {
+                add(spec, "node.hostname==" + hostname);
+            } else if (hostnames.size() > 1 && !hostnames.contains(hostname)) {
+                add(spec, "node.hostname!=" + hostname);
+            }
+        }
+    }
+
+    /// Replaces Docker's id of a node by Panal's.
+    static String translated(String constraint, Inventory docker, Inventory panal) {
+        String id = constraint.replaceFirst("(?i)^\\s*node\\.id\\s*[=!]=", "").strip();
+        return panal.readyNode(docker.hostname(id))
+                .map(node -> constraint.replace(id, node.text("ID")))
+                .orElse(constraint);
+    }
+}

@@ -1,0 +1,158 @@
+package io.panal.client.migration;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.core.model.Label;
+import io.panal.core.model.Settings;
+import io.panal.core.text.ImageNames;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Finds out why services could not run in Panal, before anything stops.
+record ServiceChecks(Survey survey, Findings findings) {
+    /// @param stopping the names of the services that stop with it
+    void check(ServicePlan plan, Set<String> stopping) {
+        DockerService service = plan.service();
+        if (survey.panal().services().containsKey(service.name())) {
+            findings.refuse(service.subject(), "Panal has a service of this name too: remove one of them");
+        }
+        Settings.ofService(plan.spec().strings("Labels"))
+                .errors()
+                .forEach(error -> findings.refuse(service.subject(), error.message()));
+        plugin(service, "Log", plan.spec().text("TaskTemplate.LogDriver.Name"));
+        service.mounts().forEach(mount -> mount(plan, mount));
+        plan.whereabouts().nodes().forEach(node -> survey.requireNode(node, findings));
+        plan.whereabouts().volumes().forEach(held -> volume(held, stopping));
+        survey.panal().services().values().forEach(other -> ports(plan, other));
+    }
+
+    private void plugin(DockerService service, String type, String name) {
+        boolean isKnown = name.matches("|none|local")
+                || survey.panal().nodes().stream()
+                        .flatMap(node -> node.trees("Description.Engine.Plugins").stream())
+                        .anyMatch(plugin -> plugin.text("Type").equals(type)
+                                && plugin.text("Name").equals(name));
+        if (!isKnown) {
+            findings.refuse(
+                    service.subject(),
+                    "Panal has no %s plugin %s: change the service in Docker first"
+                            .formatted(type.toLowerCase(Locale.ROOT), name));
+        }
+    }
+
+    private void mount(ServicePlan plan, JsonObject mount) {
+        String subject = plan.service().subject();
+        String source = mount.text("Source");
+        plugin(plan.service(), "Volume", mount.text("VolumeOptions.DriverConfig.Name"));
+        if (mount.text("Type").equals("cluster")) {
+            findings.refuse(subject, "Panal has no cluster volumes: put %s on NFS or a local volume".formatted(source));
+        }
+        boolean isElsewhere = survey.volumes().volumes().stream()
+                .anyMatch(found -> found.name().equals(source) && found.state() == DockerVolumes.State.ELSEWHERE);
+        if (isElsewhere && mount.strings("VolumeOptions.DriverConfig.Options").isEmpty()) {
+            findings.refuse(
+                    subject,
+                    "only Docker knows where volume %s is: write its driver_opts into the compose file, and deploy it to Docker"
+                            .formatted(source));
+        }
+        if (source.contains(".Task.Slot") && plan.whereabouts().volumeNodes().size() > 1) {
+            findings.note(subject, "it has no safe way back, because Docker does not bring a slot to its volume's node");
+        }
+    }
+
+    /// A service would start with Panal's files of the same name.
+    void checkPins(List<ServicePlan> plans, List<JsonObject> pins) {
+        for (JsonObject pin : pins) {
+            plans.stream()
+                    .flatMap(plan -> plan.whereabouts().volumes().stream())
+                    .filter(held -> held.name().equals(pin.text("Name")))
+                    .filter(held -> !held.node().equals(pin.text("Hostname")))
+                    .forEach(held -> findings.refuse(
+                            held.subject(),
+                            "Panal has one of this name on %s: see `panal volume ls`".formatted(pin.text("Hostname"))));
+        }
+    }
+
+    void requireHistory(Whereabouts.Held held) {
+        long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
+        if (held.isAnonymous() && (history == 0 || history == 1)) {
+            findings.refuse(
+                    held.subject(),
+                    "Docker would delete it with its task: run `docker swarm update --task-history-limit 5`");
+        }
+    }
+
+    private void volume(Whereabouts.Held held, Set<String> stopping) {
+        survey.requireNode(held.node(), findings);
+        requireHistory(held);
+        Optional<Found> found = held.in(survey.volumes());
+        if (found.isEmpty() || found.get().state() == DockerVolumes.State.CARRIED) {
+            return;
+        }
+        if (!found.get().obstacle().isEmpty()) {
+            findings.refuse(held.subject(), found.get().obstacle());
+        }
+        found.get().users().stream()
+                .filter(user -> user.isRunning() && !stopping.contains(user.service()))
+                .forEach(user -> findings.refuse(
+                        held.subject(), "container %s uses it too: stop that first".formatted(user.container())));
+    }
+
+    private void ports(ServicePlan plan, JsonObject other) {
+        for (JsonObject port : plan.spec().trees("EndpointSpec.Ports")) {
+            if (other.trees("Endpoint.Ports").stream().anyMatch(taken -> excludes(port, taken))) {
+                findings.refuse(
+                        plan.service().subject(),
+                        "Panal's service %s has its port %d: free it"
+                                .formatted(other.text("Spec.Name"), port.number("PublishedPort")));
+            }
+        }
+    }
+
+    private static boolean excludes(JsonObject one, JsonObject other) {
+        return one.number("PublishedPort") == other.number("PublishedPort")
+                && one.text("Protocol").equals(other.text("Protocol"))
+                && Stream.of(one, other).anyMatch(port -> !port.text("PublishMode").equals("host"));
+    }
+
+    /// Panal's proxy and another one cannot both have the ports 80 and 443.
+    ///
+    /// @param omitted the services that stop in Docker, and do not start in Panal
+    void checkProxies(List<ServicePlan> plans, Set<String> omitted) throws IOException {
+        boolean readsLabels = Boolean.parseBoolean(
+                survey.panal().swarm().strings("Spec.Labels").get(Label.HTTPS_TRAEFIK_LABELS.key()));
+        boolean hasRoutes = Stream.concat(
+                        plans.stream().map(plan -> plan.spec().strings("Labels")),
+                        survey.panal().services().values().stream().map(service -> service.strings("Spec.Labels")))
+                .anyMatch(labels -> labels.containsKey(Label.HTTPS.key())
+                        || (readsLabels && Boolean.parseBoolean(labels.get("traefik.enable"))));
+        for (DockerService service : survey.services()) {
+            boolean isMoving = plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));
+            if (omitted.contains(service.name())) {
+                if (isTraefik(service) && !readsLabels) {
+                    findings.note(service.subject(), "its labels give no routes until `panal route settings --traefik-labels`");
+                }
+            } else if (hasRoutes && (isMoving || service.isRunning()) && hasWebPort(service)) {
+                findings.refuse(
+                        service.subject(),
+                        "Panal's routes need its port 80 or 443: move stack %s too, with `--without %s`"
+                                .formatted(service.stack(), service.name()));
+            }
+        }
+    }
+
+    private static boolean hasWebPort(DockerService service) throws IOException {
+        return service.original().trees("EndpointSpec.Ports").stream()
+                .filter(port -> port.text("Protocol").equals("tcp"))
+                .anyMatch(port -> List.of(80L, 443L).contains(port.number("PublishedPort")));
+    }
+
+    static boolean isTraefik(DockerService service) {
+        return ImageNames.repository(service.image()).matches("(.*/)?traefik");
+    }
+}

@@ -1,0 +1,145 @@
+package io.panal.client.migration;
+
+import io.panal.client.json.JsonObject;
+import io.panal.core.model.Label;
+import io.panal.core.volume.SystemPaths;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// What one of Docker's services becomes in Panal.
+///
+/// @param spec Panal's; its references have empty ids until the secrets and configs are copied
+record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject spec) {
+    private static final String SOCKET = "/run/panal/docker.sock";
+
+    /// Leaves out jobs, and the services that have moved.
+    static List<ServicePlan> of(List<DockerService> services, Survey survey, Findings findings) throws IOException {
+        List<ServicePlan> plans = new ArrayList<>();
+        for (DockerService service : services) {
+            if (service.isJob() && service.isRunning()) {
+                findings.refuse(service.subject(), "this job is running: wait for its end");
+            } else if (service.isJob()) {
+                findings.note(service.subject(), "this job stays in Docker, because it would run again in Panal");
+            } else if (!survey.isMoved(service)) {
+                plans.add(new ServicePlan(
+                        service,
+                        Whereabouts.of(service, survey.docker(), survey.volumes(), findings),
+                        service.original()));
+            }
+        }
+        for (ServicePlan plan : plans) {
+            plan.translate(survey);
+            plan.redirectMounts(findings);
+            plan.place(plans, survey, findings);
+        }
+        return plans;
+    }
+
+    private void translate(Survey survey) {
+        List<JsonObject> attachments = Inventory.attachments(spec);
+        attachments.forEach(attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
+        spec.map().remove("Networks");
+        spec.make("TaskTemplate")
+                .put("Networks", attachments.stream().map(JsonObject::map).toList());
+        refer("Secret", survey.panal().secrets());
+        refer("Config", survey.panal().configs());
+        Placements.replace(
+                spec,
+                Placements.constraints(spec).stream()
+                        .map(constraint -> Placements.translated(constraint, survey.docker(), survey.panal())));
+        whereabouts.nameVolumesIn(spec);
+    }
+
+    private void refer(String kind, Map<String, JsonObject> objects) {
+        for (JsonObject reference : container().trees(kind + "s")) {
+            JsonObject object = objects.getOrDefault(reference.text(kind + "Name"), JsonObject.empty());
+            reference.put(kind + "ID", object.text("ID"));
+        }
+    }
+
+    JsonObject container() {
+        return spec.make("TaskTemplate.ContainerSpec");
+    }
+
+    /// The networks, secrets and configs that it refers to, such as `network proxy`.
+    Stream<String> needs() {
+        return Stream.of(
+                        Inventory.attachments(spec).stream().map(network -> "network " + network.text("Target")),
+                        container().trees("Secrets").stream().map(secret -> "secret " + secret.text("SecretName")),
+                        container().trees("Configs").stream().map(config -> "config " + config.text("ConfigName")))
+                .flatMap(Function.identity());
+    }
+
+    private void redirectMounts(Findings findings) {
+        for (JsonObject mount : container().trees("Mounts")) {
+            String source = mount.text("Source");
+            if (source.matches("(/var)?/run/docker\\.sock")) {
+                mount.put("Source", SOCKET);
+                findings.note(
+                        service.subject(),
+                        "it gets Panal's socket: while Docker is installed, write %s in the compose file".formatted(SOCKET));
+            } else if (source.matches("/var/lib/docker(/.*)?|(/var)?/run/?")) {
+                findings.note(service.subject(), "its mount of %s goes on showing Docker's files".formatted(source));
+            }
+        }
+    }
+
+    /// A pinned volume brings its task to its node by itself; all other files need a constraint.
+    private void place(List<ServicePlan> all, Survey survey, Findings findings) {
+        boolean isBound = false;
+        for (JsonObject mount : container().trees("Mounts")) {
+            String source = mount.text("Source");
+            if (service.isSingle() && isScattered(source, all)) {
+                mount.make("VolumeOptions.Labels").put(Label.VOLUME_PIN.key(), "false");
+            }
+            isBound |= isOfHost(mount)
+                    || (isHeld(source) && (!service.isSingle() || isScattered(source, all)))
+                    || source.contains(".Node.");
+        }
+        List<String> previous = Placements.constraints(spec);
+        if (isBound && !service.isGlobal()) {
+            Placements.confine(spec, whereabouts.nodes(), survey.panal());
+        }
+        if (!previous.equals(Placements.constraints(spec))) {
+            findings.note(
+                    service.subject(),
+                    "a constraint keeps it on %s, where its files are: add that to the compose file, unless all nodes have them"
+                            .formatted(String.join(" and ", whereabouts.nodes())));
+        }
+    }
+
+    /// Whether the mount is a directory or disk that other nodes may lack.
+    static boolean isOfHost(JsonObject mount) {
+        return (mount.text("Type").equals("bind") && !SystemPaths.contain(mount.text("Source")))
+                || mount.text("VolumeOptions.DriverConfig.Options.device").matches("/[^/].*");
+    }
+
+    private boolean isHeld(String volume) {
+        return whereabouts.volumes().stream().anyMatch(held -> held.name().equals(volume));
+    }
+
+    /// Whether the name means other files on each node, so that Panal must not pin it.
+    private static boolean isScattered(String volume, List<ServicePlan> all) {
+        long nodes = all.stream()
+                .flatMap(plan -> plan.whereabouts.volumes().stream())
+                .filter(held -> held.name().equals(volume))
+                .map(Whereabouts.Held::node)
+                .distinct()
+                .count();
+        return nodes > 1 || all.stream().anyMatch(plan -> !plan.service.isSingle() && plan.isHeld(volume));
+    }
+
+    /// The other services with one of its volumes. They have shared it in Docker, so they may in Panal.
+    List<String> sharers(Survey survey) {
+        List<String> volumes = Survey.volumesOf(service).toList();
+        return survey.services().stream()
+                .filter(other -> Survey.volumesOf(other).anyMatch(volumes::contains))
+                .map(DockerService::name)
+                .filter(name -> !name.equals(service.name()))
+                .toList();
+    }
+}

@@ -1,0 +1,81 @@
+package io.panal.client.migration;
+
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// Prints the plan for Docker's whole swarm, and copies what its services need. It stops nothing.
+public final class SwarmImport {
+    private SwarmImport() {}
+
+    /// @throws CommandFailure if something cannot move, after all the rest was copied
+    public static void run(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
+        Survey survey = Survey.read(swarms);
+        var findings = new Findings();
+        survey.docker().nodes().stream()
+                .filter(Inventory::isReady)
+                .forEach(node -> survey.requireNode(Inventory.hostnameOf(node), findings));
+        List<ServicePlan> plans = ServicePlan.of(survey.services(), survey, findings);
+        var checks = new ServiceChecks(survey, findings);
+        plans.forEach(plan -> checks.check(plan, survey.docker().services().keySet()));
+        List<DockerService> services = plans.stream().map(ServicePlan::service).toList();
+        Copies copies = Copies.plan(swarms, survey, _ -> true, findings);
+        copies.planImages(services);
+
+        print(swarms, "To copy:", table(copies.steps()));
+        print(swarms, "To move, one group at a time:", moves(survey, plans));
+        for (DockerService proxy : services.stream().filter(ServiceChecks::isTraefik).toList()) {
+            print(
+                    swarms,
+                    "For Panal's proxy to replace Traefik, with its labels and its dynamic file:",
+                    List.of(
+                            "panal route settings --traefik-labels --accept-terms --traefik-from "
+                                    + swarms.dockerAddress().name(),
+                            "and add to the move: --without " + proxy.name()));
+        }
+        print(swarms, "Good to know:", findings.notes());
+        print(swarms, "Cannot move yet:", findings.obstacles());
+        if (!isDry) {
+            copies.run();
+        }
+        if (!findings.obstacles().isEmpty()) {
+            throw CommandFailure.because(
+                    isDry
+                            ? "Nothing was changed. Not everything can move yet."
+                            : Findings.section("The rest is copied. Mend this, and import again:", findings.obstacles()));
+        }
+        swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
+    }
+
+    private static void print(Swarms swarms, String title, Collection<String> lines) {
+        if (!lines.isEmpty()) {
+            swarms.say(Findings.section(title, lines) + "\n");
+        }
+    }
+
+    private static List<String> table(List<Copies.Step> steps) {
+        int width = steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;
+        return steps.stream()
+                .map(step -> (step.subject() + " ".repeat(width - step.subject().length()) + step.detail()).strip())
+                .toList();
+    }
+
+    private static List<String> moves(Survey survey, List<ServicePlan> plans) {
+        List<String> lines = new ArrayList<>();
+        for (StackGroup group : survey.groups(service -> !survey.isMoved(service))) {
+            lines.add("panal stack move " + String.join(" ", group.stacks()));
+            if (!group.shared().isEmpty()) {
+                lines.add("    together, because they share " + String.join(", ", group.shared()));
+            }
+            plans.stream()
+                    .filter(plan -> group.stacks().contains(plan.service().stack()))
+                    .flatMap(plan -> plan.whereabouts().volumes().stream())
+                    .map(held -> "    carries " + held.subject())
+                    .distinct()
+                    .forEach(lines::add);
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,95 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Docker's swarm and Panal's, seen from a server that is a manager in both.
+///
+/// @param session the session with Panal
+/// @param configuration the directory with the docker client's logins
+public record Swarms(
+        ClientSession session, EngineClient panal, EngineClient docker, DaemonAddress dockerAddress, Path configuration)
+        implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /// @throws CommandFailure unless one daemon is Docker's, the other is Panal's, and both are managers
+    public static Swarms open(ClientSession session, DaemonAddress address, Path configuration)
+            throws CommandFailure, IOException {
+        var docker = new EngineClient(() -> new HttpConnection(address), "");
+        boolean managesDocker = docker.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
+        if (docker.isPanal() || !managesDocker) {
+            docker.close();
+            throw CommandFailure.because(
+                    "%s is %s: run this on a manager of Docker's swarm, or name its socket with --from"
+                            .formatted(address.name(), docker.isPanal() ? "Panal, not Docker" : "no swarm manager"));
+        }
+        EngineClient panal = session.engine();
+        if (!panal.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable") || !panal.isPanal()) {
+            docker.close();
+            throw CommandFailure.because(
+                    panal.isPanal()
+                            ? "this server is no manager of a Panal swarm: create one beside Docker's with\n"
+                                    + "panal swarm init --advertise-addr ADDRESS --listen-addr 0.0.0.0:2387 --data-path-port 4889"
+                            : "this client talks to Docker instead of Panal: start Panal, and unset DOCKER_HOST");
+        }
+        return new Swarms(session, panal, docker, address, configuration);
+    }
+
+    void say(String line) {
+        session.out().println(line);
+        session.out().flush();
+    }
+
+    /// Waits before the next look.
+    void pause() throws CommandFailure {
+        try {
+            session.pause(POLL_INTERVAL);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.because("interrupted");
+        }
+    }
+
+    boolean hasPassed(Duration since, Duration period) {
+        return session.elapsed().minus(since).compareTo(period) >= 0;
+    }
+
+    /// The header with the login for an image's registry.
+    String login(String image) throws IOException {
+        return RegistryLogin.header(configuration, image);
+    }
+
+    /// @return the failures
+    List<String> carry(List<Carry> carries) throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (DockerVolumes.Outcome outcome :
+                DockerVolumes.carry(panal, carries.stream().distinct().toList())) {
+            Carry carry = outcome.carry();
+            String volume = "volume %s on %s"
+                    .formatted(carry.newName().isEmpty() ? carry.name() : carry.newName(), carry.node());
+            if (!outcome.error().isEmpty()) {
+                failures.add(volume + ": " + outcome.error());
+            } else if (outcome.isChanged()) {
+                say("Carried %s to %s".formatted(volume, carry.isBack() ? "Docker" : "Panal"));
+            }
+        }
+        return failures;
+    }
+
+    @Override
+    public void close() throws IOException {
+        docker.close();
+    }
+}

@@ -1,0 +1,113 @@
+package io.panal.client.migration;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.ProgressState;
+import io.panal.client.progress.Reasons;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Waits for the tasks of either swarm.
+final class TaskWaits {
+    /// A program that cannot start often runs for a moment.
+    private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
+
+    private TaskWaits() {}
+
+    static boolean hasProcess(JsonObject task) {
+        return task.text("Status.State").matches("starting|running");
+    }
+
+    /// Whether the task has a process on a node that answers, or is about to get one.
+    static boolean isLive(JsonObject task, Set<String> activeNodes) {
+        boolean isComing = task.text("DesiredState").equals("running")
+                && task.text("Status.State").matches("assigned|accepted|preparing|ready");
+        return activeNodes.contains(task.text("NodeID")) && (hasProcess(task) || isComing);
+    }
+
+    static List<JsonObject> tasksOf(EngineClient engine, Collection<String> services) throws IOException {
+        return services.isEmpty()
+                ? List.of()
+                : engine.list(RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", services)));
+    }
+
+    /// The ids of the services that have not ended on the nodes that were ready before the stop.
+    static Set<String> liveServices(EngineClient docker, List<DockerService> services, Inventory before)
+            throws IOException {
+        Set<String> nodes = before.nodes().stream()
+                .filter(Inventory::isReady)
+                .map(node -> node.text("ID"))
+                .collect(Collectors.toSet());
+        return tasksOf(docker, services.stream().map(DockerService::id).toList()).stream()
+                .filter(task -> isLive(task, nodes))
+                .map(task -> task.text("ServiceID"))
+                .collect(Collectors.toSet());
+    }
+
+    /// @return why services do not run when the time is up; empty if all do
+    static List<String> awaitRunning(Swarms swarms, EngineClient engine, List<String> names, Duration timeout)
+            throws CommandFailure, IOException {
+        Duration began = swarms.session().elapsed();
+        Duration lacked = began;
+        Set<String> said = new HashSet<>();
+        while (!names.isEmpty() && !swarms.hasPassed(lacked, MONITOR_PERIOD)) {
+            swarms.pause();
+            Map<JsonObject, ProgressState> states = progress(engine, names);
+            states.forEach((service, state) -> line(service, state).filter(said::add).ifPresent(swarms::say));
+            states.values().removeIf(ProgressState::isDone);
+            if (states.isEmpty()) {
+                continue;
+            }
+            lacked = swarms.session().elapsed();
+            if (swarms.hasPassed(began, timeout)) {
+                List<String> lines = new ArrayList<>();
+                var reasons = new Reasons(engine, swarms.session().now());
+                for (Map.Entry<JsonObject, ProgressState> state : states.entrySet()) {
+                    lines.addAll(reasons.of(state.getKey(), state.getValue()));
+                }
+                return lines;
+            }
+        }
+        return List.of();
+    }
+
+    private static Optional<String> line(JsonObject service, ProgressState state) {
+        String name = service.text("Spec.Name");
+        return state.isDone() && state.running() > 0
+                ? Optional.of("Service %s runs".formatted(name))
+                : state.lacking().stream()
+                        .flatMap(List::stream)
+                        .map(task -> task.text("Status.Err"))
+                        .filter(error -> !error.isEmpty())
+                        .findFirst()
+                        .map(error -> "Waiting for service %s: %s".formatted(name, error));
+    }
+
+    private static Map<JsonObject, ProgressState> progress(EngineClient engine, List<String> names) throws IOException {
+        Map<String, List<JsonObject>> tasks = engine
+                .list(RequestPath.of(Operation.TASK_LIST)
+                        .filters(Map.of("service", names, "_up-to-date", List.of("true"))))
+                .stream()
+                .collect(Collectors.groupingBy(task -> task.text("ServiceID")));
+        Set<String> active = ProgressState.activeNodes(engine);
+        Map<JsonObject, ProgressState> states = new LinkedHashMap<>();
+        for (JsonObject service : engine.list(RequestPath.of(Operation.SERVICE_LIST).with("status", true))) {
+            if (names.contains(service.text("Spec.Name"))) {
+                states.put(service, ProgressState.of(service, tasks.getOrDefault(service.text("ID"), List.of()), active));
+            }
+        }
+        return states;
+    }
+}

@@ -1,0 +1,167 @@
+package io.panal.client.migration;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.json.JsonObject;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.client.volume.DockerVolumes.Carry;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.Listing;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Where a service's tasks and local volumes are.
+///
+/// @param nodes the host names of its tasks
+/// @param wasRunning whether a task ran before the stop; nobody waits for a service that was broken already
+record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
+    /// A volume on one node.
+    ///
+    /// @param dockerName differs from `name` for an anonymous volume
+    /// @param target where an anonymous volume is mounted; empty for others
+    record Held(String node, String name, String dockerName, String target) {
+        boolean isAnonymous() {
+            return !target.isEmpty();
+        }
+
+        Held on(String other) {
+            return new Held(other, name, dockerName, target);
+        }
+
+        /// An anonymous volume that has been in Panal has its new name in Docker too.
+        Optional<Found> in(Listing listing) {
+            return Stream.of(name, dockerName)
+                    .flatMap(known -> listing.volumes().stream()
+                            .filter(found -> found.name().equals(known))
+                            .filter(found -> found.hostname().equals(node)))
+                    .findFirst();
+        }
+
+        Carry toPanal(Listing listing) {
+            String present = in(listing).map(Found::name).orElse(dockerName);
+            return new Carry(node, present, present.equals(name) ? "" : name, false);
+        }
+
+        String subject() {
+            return "volume %s on %s".formatted(name, node);
+        }
+    }
+
+    Whereabouts {
+        nodes = nodes.stream().distinct().sorted().toList();
+        volumes = volumes.stream().distinct().toList();
+    }
+
+    /// Reads the label of a stopped service, and the containers of any other.
+    static Whereabouts of(DockerService service, Inventory docker, Listing listing, Findings findings)
+            throws IOException {
+        if (service.isStopped()) {
+            return read(service.mark());
+        }
+        List<JsonObject> tasks = service.latestTasks();
+        Set<String> ids = tasks.stream().map(task -> task.text("ID")).collect(Collectors.toSet());
+        List<Found> local = listing.volumes().stream()
+                .filter(found -> found.state() != DockerVolumes.State.ELSEWHERE)
+                .toList();
+        List<Held> volumes = new ArrayList<>();
+        for (Found found : local) {
+            found.users().stream()
+                    .filter(user -> ids.contains(user.task()))
+                    .flatMap(user -> mounted(service, found, user.target(), findings).stream())
+                    .forEach(volumes::add);
+        }
+        for (String name : SwarmVolumes.named(service.object().tree("Spec"))) {
+            if (!service.isSingle() || volumes.stream().noneMatch(held -> held.name().equals(name))) {
+                volumes.addAll(copies(service, name, local, findings));
+            }
+        }
+        List<String> nodes = tasks.stream()
+                .map(task -> docker.hostname(task.text("NodeID")))
+                .filter(hostname -> !hostname.isEmpty())
+                .toList();
+        return new Whereabouts(nodes, volumes, service.isRunning());
+    }
+
+    private static Optional<Held> mounted(DockerService service, Found found, String target, Findings findings) {
+        if (!found.isAnonymous()
+                || SwarmVolumes.named(service.object().tree("Spec")).contains(found.name())) {
+            return Optional.of(named(found));
+        }
+        if (found.state() == DockerVolumes.State.EMPTY) {
+            return Optional.empty();
+        }
+        if (!service.isSingle()) {
+            findings.note(
+                    service.subject(),
+                    "its anonymous volumes at %s stay in Docker: the tasks get new ones, as after each restart"
+                            .formatted(target));
+            return Optional.empty();
+        }
+        String name = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        findings.note(
+                service.subject(),
+                "its anonymous volume at %s becomes the volume %s: add it to the compose file if its files matter"
+                        .formatted(target, name));
+        return Optional.of(new Held(found.hostname(), name, found.name(), target));
+    }
+
+    private static List<Held> copies(DockerService service, String name, List<Found> local, Findings findings) {
+        List<Held> copies = local.stream()
+                .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
+                .map(Whereabouts::named)
+                .toList();
+        if (service.isSingle() && copies.size() > 1) {
+            findings.refuse(
+                    service.subject(),
+                    "volume %s is on %s, and no task shows which one counts: start the service in Docker, or remove the old copies"
+                            .formatted(name, copies.stream().map(Held::node).collect(Collectors.joining(" and "))));
+        }
+        return copies;
+    }
+
+    private static Held named(Found found) {
+        return new Held(found.hostname(), found.name(), found.name(), "");
+    }
+
+    List<String> volumeNodes() {
+        return volumes.stream().map(Held::node).distinct().toList();
+    }
+
+    /// Makes a specification mount the anonymous volumes by their new names.
+    void nameVolumesIn(JsonObject spec) {
+        JsonObject container = spec.make("TaskTemplate.ContainerSpec");
+        for (Held held : volumes.stream().filter(Held::isAnonymous).toList()) {
+            List<JsonObject> mounts = new ArrayList<>(container.trees("Mounts"));
+            mounts.removeIf(mount -> Path.of(mount.text("Target")).equals(Path.of(held.target())));
+            mounts.add(JsonObject.empty()
+                    .put("Type", "volume")
+                    .put("Source", held.name())
+                    .put("Target", held.target()));
+            container.put("Mounts", mounts.stream().map(JsonObject::map).toList());
+        }
+    }
+
+    JsonObject json() {
+        List<?> held = volumes.stream()
+                .map(volume -> JsonObject.empty()
+                        .put("Node", volume.node())
+                        .put("Name", volume.name())
+                        .put("DockerName", volume.dockerName())
+                        .put("Target", volume.target())
+                        .map())
+                .toList();
+        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("WasRunning", wasRunning);
+    }
+
+    static Whereabouts read(JsonObject json) {
+        List<Held> volumes = json.trees("Volumes").stream()
+                .map(held -> new Held(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
+                .toList();
+        return new Whereabouts(json.texts("Nodes"), volumes, json.isTrue("WasRunning"));
+    }
+}

@@ -1,0 +1,8 @@
+/// Moves stacks from a Docker swarm on the same servers, and back.
+///
+/// **Invariant:** nothing of Docker's is deleted, and a secret is only in memory. The two swarms hold all state, so
+/// each command can be repeated after a kill.
+@NullMarked
+package io.panal.client.migration;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,28 @@
+package io.panal.network.dataplane;
+
+import io.panal.core.model.Node;
+import io.panal.kernel.system.PortOwners;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Chooses the port on which a node serves images and volumes.
+public final class TransferPorts {
+    private TransferPorts() {}
+
+    /// Takes the next port if Docker's swarm has the usual one. A file remembers that, because Panal may start
+    /// first after a reboot, and would take Docker's port away.
+    ///
+    /// @param data the daemon's data root
+    public static int choose(int configured, Path data) throws IOException {
+        if (configured != Node.TRANSFER_PORT) {
+            return configured;
+        }
+        Path mark = data.resolve("beside-docker");
+        if (PortOwners.HERE.find("tcp", configured).orElse(null) instanceof PortOwners.Owner.Program program
+                && program.name().equals("dockerd")) {
+            Files.writeString(mark, "While this file exists, Panal leaves port 7946 to Docker and takes 7947.\n");
+        }
+        return Files.exists(mark) ? configured + 1 : configured;
+    }
+}

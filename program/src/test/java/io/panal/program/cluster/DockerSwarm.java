@@ -1,0 +1,95 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.images.registry.RegistryServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+/// Three servers on which Docker's swarm runs the stacks `blog`, `notes` and `edge`. Panal is in no swarm yet.
+///
+/// @param password the content of WordPress's secrets
+record DockerSwarm(Place place, ImageRegistry registry, String password) implements AutoCloseable {
+    static final List<String> MACHINES = List.of("one", "two", "three");
+    private static final String TRAEFIK = "/var/cache/panal/traefik";
+
+    static DockerSwarm make() throws IOException {
+        MachineDocker docker = MachineDocker.fetch();
+        if (!Files.exists(Path.of(TRAEFIK, "bin/traefik"))) {
+            Commands.run("micromamba", "create", "-qy", "-p", TRAEFIK, "-c", "conda-forge", "traefik=3")
+                    .must();
+        }
+        Place place = Place.make();
+        place.create(MACHINES.toArray(String[]::new));
+        MACHINES.forEach(machine -> docker.start(place, machine, "--insecure-registry", place.cidr()));
+        return new DockerSwarm(
+                place,
+                ImageRegistry.in(place, "library/wordpress:6", "library/mariadb:10.11", "busybox"),
+                UUID.randomUUID().toString());
+    }
+
+    /// Returns when both sites answer through Traefik.
+    void deploy() throws IOException {
+        on("docker swarm init --advertise-addr eth0").must();
+        String join = "docker swarm join --token %s %s"
+                .formatted(on("docker swarm join-token -q worker").must(), place.address("one"));
+        MACHINES.subList(1, 3).forEach(worker -> place.inside(worker, join).must());
+        Path home = Path.of("/proc/%d/root/root".formatted(place.process("one")));
+        for (String file : List.of("compose.yaml", "migrate.php")) {
+            Files.copy(Path.of("../examples/apps/wordpress", file), home.resolve(file));
+        }
+        Files.copy(Path.of("src/test/resources/migration/stacks.sh"), home.resolve("stacks.sh"));
+        var gone = new InetSocketAddress(place.host(), 5001);
+        try (var _ = RegistryServer.start(gone, place.storage().resolve("gone"))) {
+            on("REGISTRY=%1$s:5000 GONE=%1$s:5001 TRAEFIK=%2$s/bin/traefik PASSWORD=%3$s bash stacks.sh"
+                            .formatted(place.host(), TRAEFIK, password))
+                    .must();
+            installPanal();
+            Eventually.asserted(() -> assertThat(on("docker service ls --format '{{.Name}} {{.Replicas}}'")
+                            .must()
+                            .lines())
+                    .allMatch(line -> line.matches(".* (1/1|3/3)")));
+        }
+        String node = on("docker service ps -f desired-state=running --format {{.Node}} blog_web")
+                .must();
+        Eventually.asserted(() -> place.inside(node, "docker exec $(docker ps -qf name=blog_web) php /migrate.php")
+                .must());
+        Eventually.asserted(() -> assertThat(get("blog.test/").must()).contains("Hello world!"));
+        Eventually.asserted(() -> get("notes.test/?first").must());
+    }
+
+    /// Does on each server what the package does beside Docker: it starts the daemon, and opens the firewall.
+    /// The first one gets a small package for its invitations.
+    private void installPanal() throws IOException {
+        on(InviteIT.PACKAGE.formatted(Files.readString(Path.of("../setup/package/pack"))))
+                .must();
+        for (String machine : MACHINES) {
+            place.inside(machine, """
+                    touch /etc/panal/open-firewall
+                    old=$(pgrep -f '^[^ ]*java .*Main daemon'); kill $old; tail --pid $old -s 0.1 -f /dev/null
+                    """).must();
+        }
+        MACHINES.forEach(machine -> Eventually.asserted(() -> place.panal(machine, "info").must()));
+    }
+
+    /// Runs a script on the manager.
+    Ran on(String script) {
+        return place.inside("one", "cd /root; " + script);
+    }
+
+    /// A page with its headers, from whichever proxy the first server has.
+    Ran get(String address) {
+        return Commands.run(
+                "curl", "-sSfki", "-m", "5", "--connect-to", "::%s:".formatted(place.address("one")), "https://" + address);
+    }
+
+    @Override
+    public void close() {
+        registry.close();
+        place.close();
+    }
+}
