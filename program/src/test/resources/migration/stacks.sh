@@ -79,7 +79,7 @@ networks: {proxy: {external: true}}
 END
 docker stack deploy -d -c notes.yml notes
 
-# The program is mounted, which saves each swarm 170 MB of image.
+# The program is mounted, which saves each swarm a large image.
 { ldd "$TRAEFIK" || :; ldd /bin/true; } | grep -o '/[^ ]*' | sort -u | tar -ch -T - | docker import - "$REGISTRY/traefik:3"
 echo 'http: {middlewares: {stamp: {headers: {customResponseHeaders: {X-Stamp: from-the-file}}}}}' >dynamic.yml
 cat >edge.yml <<END
