@@ -109,6 +109,7 @@ nav:
           - reference/volumes.md
           - reference/fence.md
           - reference/standby.md
+          - reference/carry.md
           - reference/backups.md
           - reference/networking.md
       - Operations:

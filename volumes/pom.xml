@@ -22,6 +22,11 @@
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>
+            <artifactId>panal-http</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
             <artifactId>panal-images</artifactId>
             <version>${project.version}</version>
         </dependency>

@@ -64,6 +64,8 @@ import io.panal.node.work.TaskWork;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.DockerHost;
 import io.panal.volumes.keeper.VolumeCopies;
 import io.panal.volumes.keeper.VolumeInquiries;
 import io.panal.volumes.keeper.VolumeKeeper;
@@ -243,6 +245,8 @@ public final class Daemon {
                     opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE_LIMIT);
             backups.recover();
             var keeping = new KeptVolumes(volumes, containers, shared, taskImages);
+            var docker = new DockerHost(options.directories().run(), System.getenv());
+            var carrier = new Carrier(volumes, docker, keeping::refuseRunning);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
@@ -258,14 +262,14 @@ public final class Daemon {
                             proxy,
                             taskImages,
                             new VolumeKeeper(
-                                    keeping, backups, here.node(), new TaskTrials(containers, taskImages, here)),
+                                    keeping, backups, here.node(), new TaskTrials(containers, taskImages, here), carrier),
                             here,
                             agent),
                     new NodeStreams(
                             opened.containers(),
                             opened.dataplane(),
                             tasksSocket(),
-                            new VolumeInquiries(volumes, restic),
+                            new VolumeInquiries(volumes, restic, carrier),
                             usage,
                             proxy),
                     attachments,
@@ -309,7 +313,7 @@ public final class Daemon {
                                     health,
                                     events,
                                     registries),
-                            new Engine.Host(containers, images, volumes, registry, restic, taskImages));
+                            new Engine.Host(containers, images, volumes, registry, restic, taskImages, carrier));
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));

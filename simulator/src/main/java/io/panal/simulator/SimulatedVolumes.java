@@ -71,7 +71,7 @@ final class SimulatedVolumes {
     /// From now on the disk has this much room for more volumes.
     void leaveFree(long bytes) {
         freeBytes = Optional.of(bytes);
-        leader.accept(new VolumeReports(told, Map.of(), freeBytes));
+        leader.accept(new VolumeReports(told, Map.of(), freeBytes, List.of()));
     }
 
     void daemonEnded() {
@@ -185,7 +185,7 @@ final class SimulatedVolumes {
         }
         if (!reports.equals(told)) {
             told = reports;
-            leader.accept(new VolumeReports(reports, Map.of(), freeBytes));
+            leader.accept(new VolumeReports(reports, Map.of(), freeBytes, List.of()));
         }
         if (!isWaking && !orders.isEmpty()) {
             isWaking = true;

@@ -32,7 +32,7 @@ class ArrowsTest {
             network    | core kernel
             containers | core images kernel containerd
             consensus  | core kernel
-            volumes    | core images kernel containers
+            volumes    | core images kernel http containers
             proxy      | core images kernel network consensus
             builder    | core images kernel http containers buildkit
             node       | core images kernel http network containers consensus volumes proxy builder

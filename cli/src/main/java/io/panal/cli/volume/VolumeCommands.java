@@ -18,6 +18,7 @@ public final class VolumeCommands {
             "adopt",
             "backup",
             "cancel",
+            "carry",
             "copies",
             "forget",
             "inspect",
@@ -45,6 +46,7 @@ public final class VolumeCommands {
                     case "verify" -> VolumeBackup.verify();
                     case "backup" -> VolumeBackup.command();
                     case "cancel" -> cancel();
+                    case "carry" -> VolumeCarry.command();
                     case "forget" -> VolumeRemove.forget();
                     case "inspect" -> inspect();
                     case "ls", "list" -> VolumeList.command();

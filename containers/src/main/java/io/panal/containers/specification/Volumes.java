@@ -6,6 +6,7 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.volume.UncarriedVolumes;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
@@ -14,6 +15,7 @@ import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,6 +40,10 @@ public final class Volumes {
     private static final List<String> OPTIONS = List.of("device", "o", "type");
     private static final String DATA = "_data";
     private static final String ABOUT = "about.json";
+
+    /// Has Docker's directory for a volume that was carried in either direction.
+    private static final String IN_DOCKER = "docker";
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path root;
@@ -187,6 +193,14 @@ public final class Volumes {
             return present.get();
         }
         Path folder = root.resolve(name);
+        Optional<Path> returned = placeInDocker(name);
+        if (returned.isPresent()) {
+            if (wish.options().isEmpty() && !UncarriedVolumes.ignoresDocker(labels) && hasFiles(returned.get())) {
+                throw ContainersException.conflict(UncarriedVolumes.onThisServer(name));
+            }
+            dropClaim(folder.resolve(DATA));
+            new DurableFile(folder.resolve(IN_DOCKER)).remove();
+        }
         var about = new About(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
         // The description is written first, so that a volume with files always has one.
         new DurableFile(folder.resolve(ABOUT)).write(Codec.JSON.write(about));
@@ -294,6 +308,45 @@ public final class Volumes {
     /// While this file exists, no container starts with the volume whose directory is `data`.
     public static Path frozenMark(Path data) {
         return data.resolveSibling("frozen");
+    }
+
+    /// This file says which pinned volume of the swarm the directory `data` is.
+    public static Path claimMark(Path data) {
+        return data.resolveSibling("claim");
+    }
+
+    /// Files that arrive under a name are not the pinned volume that has left it.
+    private static void dropClaim(Path data) throws IOException {
+        new DurableFile(claimMark(data)).remove();
+        new DurableFile(frozenMark(data)).remove();
+    }
+
+    /// The directory of Docker from which a volume has come, or to which it has gone.
+    public Optional<Path> placeInDocker(String name) throws IOException {
+        return new DurableFile(root.resolve(name).resolve(IN_DOCKER))
+                .read()
+                .map(path -> Path.of(new String(path, StandardCharsets.UTF_8)));
+    }
+
+    /// Renames a directory to or from `data`.
+    public interface Rename {
+        void run(Path data) throws IOException;
+    }
+
+    /// Lets a volume's files come from Docker or go there. While they are there, [#ensure] makes no empty volume.
+    ///
+    /// @param labels for a volume that does not exist yet
+    public synchronized void exchange(String name, Map<String, String> labels, Path inDocker, Rename rename)
+            throws IOException {
+        Path folder = root.resolve(name);
+        new DurableFile(folder.resolve(IN_DOCKER)).write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
+        if (!hasData(folder)) {
+            dropClaim(folder.resolve(DATA));
+            new DurableFile(folder.resolve(ABOUT))
+                    .write(Codec.JSON.write(new About(Instant.now(), new TreeMap<>(labels), Map.of())));
+            DurableFile.flush(root);
+        }
+        rename.run(folder.resolve(DATA));
     }
 
     /// The parent of all volumes. Names in it that begin with a dot belong to no volume.

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 ///
 /// @param unclaimed the node's other named volumes
 /// @param freeBytes roughly the room that the node has for more volumes; empty if it does not say
-public record VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed, Optional<Long> freeBytes) {
+/// @param inDocker the names under which a Docker on the node's server has files, and the node has none
+public record VolumeReports(
+        List<Report> reports, Map<String, Volume.Content> unclaimed, Optional<Long> freeBytes, List<String> inDocker) {
     /// The most unclaimed volumes that a node reports.
     public static final int UNCLAIMED_MAX = 2000;
 
@@ -30,16 +32,19 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
 
     public VolumeReports {
         if (reports.size() > REPORTS_MAX
+                || inDocker.size() > UNCLAIMED_MAX
+                || inDocker.stream().anyMatch(name -> name.length() > NAME_CHARACTERS_MAX)
                 || unclaimed.size() > UNCLAIMED_MAX
                 || unclaimed.keySet().stream().anyMatch(name -> name.length() > NAME_CHARACTERS_MAX)) {
             throw new IllegalArgumentException("a node reports more volumes than the leader can remember");
         }
         reports = List.copyOf(reports);
+        inDocker = List.copyOf(inDocker);
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
     }
 
     public VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
-        this(reports, unclaimed, Optional.empty());
+        this(reports, unclaimed, Optional.empty(), List.of());
     }
 
     /// @param epoch the epoch of the order that it answers

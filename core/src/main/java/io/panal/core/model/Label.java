@@ -133,6 +133,10 @@ public interface Label {
     /// With `false`, the volume is not [pinned](../concepts/volumes.md): each node gets an empty volume of this
     /// name, as in Docker. That suits caches.
     Setting<Boolean> VOLUME_PIN = label("volume.pin", BOOLEAN, DEPLOYER, VOLUME).orElse("true");
+    /// With `true`, the volume may begin empty although Docker has files under its name on one of the servers.
+    /// Otherwise the swarm refuses the service until `panal volume carry` has handed them over.
+    Setting<Boolean> VOLUME_IGNORE_DOCKER =
+            label("volume.ignore-docker", BOOLEAN, DEPLOYER, VOLUME).orElse("false");
     /// With `many`, several services and replicas may write to the volume, all on its node.
     Setting<Writers> VOLUME_WRITERS =
             label("volume.writers", oneOf(Writers.values()), DEPLOYER, VOLUME).orElse("one");

@@ -141,7 +141,7 @@ public record VolumeUse(
         return isPinned && isWritable && !allowsWriters(labels);
     }
 
-    private static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
+    public static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
         return mount.type().equals("volume")
                 && !mount.source().isEmpty()
                 && mount.volumeOptions()

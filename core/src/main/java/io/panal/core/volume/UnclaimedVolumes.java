@@ -19,6 +19,7 @@ public final class UnclaimedVolumes {
     private final Map<String, Set<Id<Node>>> byName = new LinkedHashMap<>();
 
     private final Map<Id<Node>, Long> freeBytes = new TreeMap<>();
+    private final Map<Id<Node>, Set<String>> inDocker = new TreeMap<>();
 
     /// Notes the room that a node has for more volumes.
     public void measured(Id<Node> node, long bytes) {
@@ -65,5 +66,26 @@ public final class UnclaimedVolumes {
     /// Whether any node has reported a volume of this name.
     public boolean isKnown(String name) {
         return byName.containsKey(name);
+    }
+
+    boolean has(Id<Node> node, String name) {
+        return byNode.getOrDefault(node, Map.of()).containsKey(name);
+    }
+
+    /// Replaces the names under which Docker has files on a node's server, and the node has none.
+    public void reportedInDocker(Id<Node> node, List<String> names) {
+        if (names.isEmpty()) {
+            inDocker.remove(node);
+        } else {
+            inDocker.put(node, new TreeSet<>(names));
+        }
+    }
+
+    /// The nodes of the swarm on whose servers only Docker has files under this name.
+    public List<Node> inDocker(String name, View view) {
+        return inDocker.entrySet().stream()
+                .filter(node -> node.getValue().contains(name))
+                .flatMap(node -> view.nodes().find(node.getKey()).stream())
+                .toList();
     }
 }

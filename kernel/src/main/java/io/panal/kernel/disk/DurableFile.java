@@ -116,7 +116,8 @@ public record DurableFile(Path path) {
         return (int) sum.getValue();
     }
 
-    private static void flush(Path directory) throws IOException {
+    /// Makes the names in a directory survive a power failure.
+    public static void flush(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -19,7 +19,9 @@ public record MountTable(List<Mount> mounts) {
     /// @param type the type of the file system, such as `ext4` or `fuse.rclone`
     /// @param isShared whether new mounts there also appear elsewhere
     /// @param isFed whether new mounts elsewhere also appear there
-    public record Mount(Path place, String type, boolean isShared, boolean isFed) {
+    /// @param device the number of the file system, such as `98:0`
+    /// @param root the directory of that file system which the mount shows
+    public record Mount(Path place, String type, boolean isShared, boolean isFed, String device, Path root) {
         /// Reads a line such as `36 35 98:0 /root /place options [shared:1] [master:2] - type source options`.
         static Mount parse(String line) {
             String[] fields = line.split(" ", -1);
@@ -28,20 +30,30 @@ public record MountTable(List<Mount> mounts) {
                     .takeWhile(field -> !field.equals("-"))
                     .toList();
             return new Mount(
-                    Path.of(fields[4]
-                            .replace("\\040", " ")
-                            .replace("\\011", "\t")
-                            .replace("\\012", "\n")
-                            .replace("\\134", "\\")),
+                    path(fields[4]),
                     fields[7 + marks.size()],
                     marks.stream().anyMatch(mark -> mark.startsWith("shared:")),
-                    marks.stream().anyMatch(mark -> mark.startsWith("master:")));
+                    marks.stream().anyMatch(mark -> mark.startsWith("master:")),
+                    fields[2],
+                    path(fields[3]));
+        }
+
+        private static Path path(String field) {
+            return Path.of(field.replace("\\040", " ")
+                    .replace("\\011", "\t")
+                    .replace("\\012", "\n")
+                    .replace("\\134", "\\"));
         }
     }
 
     public static MountTable read() throws IOException {
-        String text = new String(Files.readAllBytes(FILE), StandardCharsets.UTF_8);
-        return new MountTable(Stream.of(text.split("\n")).map(Mount::parse).toList());
+        return read(FILE);
+    }
+
+    /// @param file the `mountinfo` of any process
+    public static MountTable read(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        return new MountTable(Stream.of(text.split("\n")).filter(line -> !line.isEmpty()).map(Mount::parse).toList());
     }
 
     /// The mount on which a path lies. The last mount at a place hides the earlier ones.

@@ -88,6 +88,8 @@ import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
 import io.panal.volumes.backup.Restic;
+import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.CarryCalls;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
@@ -119,7 +121,8 @@ public final class Engine implements Handler, AutoCloseable {
             Volumes volumes,
             SwarmRegistry registry,
             Restic.Setup restic,
-            ImageSource taskImages) {}
+            ImageSource taskImages,
+            Carrier carrier) {}
 
     private final Router router;
     private final ClusterCalls cluster;
@@ -164,6 +167,7 @@ public final class Engine implements Handler, AutoCloseable {
                         registries::has,
                         parts.facts().dataRoot().resolve("archives")));
         new RestoreCalls(parts.swarm(), host.restic()).routes(router);
+        new CarryCalls(host.carrier(), parts.swarm()).routes(router);
         backups.routes(router);
         var attached = new AttachedNetworks(shared.networks(), parts.swarm());
         var containerJson = new ContainerJson(shared.containers(), attached, Clock.systemUTC());

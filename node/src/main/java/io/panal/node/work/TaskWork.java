@@ -286,6 +286,10 @@ public final class TaskWork implements AutoCloseable {
             String image = images.ensure(TaskImage.of(order));
             Assignment hooked = withHookImages(order);
             kind = TaskStatus.Reason.OTHER;
+            CreateContainer request =
+                    TaskRequests.of(order, here.node(), here.description().get());
+            List<ContainerSpec.Mount> mounts = request.hostConfig().files().mounts();
+            volumes.refuseUncarried(mounts);
             volumes.await(order.volumes());
             if (order.service().isConfined()) {
                 for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
@@ -293,11 +297,7 @@ public final class TaskWork implements AutoCloseable {
                 }
             }
             // Before it takes its turn, so that a silent mount delays no other task.
-            boolean hasLocalData = mounted.requireMounted(
-                    TaskRequests.of(order, here.node(), here.description().get())
-                            .hostConfig()
-                            .files()
-                            .mounts());
+            boolean hasLocalData = mounted.requireMounted(mounts);
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);

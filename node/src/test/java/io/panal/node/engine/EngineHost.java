@@ -40,6 +40,8 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.proxy.keepalived.AddressProbe;
 import io.panal.volumes.backup.Restic;
+import io.panal.volumes.docker.Carrier;
+import io.panal.volumes.docker.DockerHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +133,8 @@ final class EngineHost implements AutoCloseable {
                         volumes,
                         registry,
                         Restic.Setup.standard(directory.resolve("run")),
-                        TaskImage::reference));
+                        TaskImage::reference,
+                        new Carrier(volumes, new DockerHost(directory.resolve("run"), Map.of()), _ -> {})));
         server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());

@@ -19,6 +19,11 @@ public interface KeeperHost {
     /// A container after its start, if that is under way.
     Container settled(String id) throws IOException;
 
+    /// @throws IOException if a container runs with the volume, after waiting for those that are starting
+    default void refuseRunning(String name) throws IOException {
+        VolumeCopies.refuseRunning(this, name, _ -> true);
+    }
+
     /// Creates a volume unless it exists, with an event.
     void create(String name, Map<String, String> labels) throws IOException;
 

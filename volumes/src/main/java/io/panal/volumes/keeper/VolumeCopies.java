@@ -41,7 +41,6 @@ public final class VolumeCopies {
     private static final Duration RETENTION = Duration.ofDays(1);
     static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
-    private static final String CLAIM = "claim";
     private static final String EXPIRY = "expiry";
     private static final String WHOLE = "whole";
     /// Has the last round of each standby, whose copies are in `.incoming`.
@@ -95,7 +94,7 @@ public final class VolumeCopies {
         return new DurableFile(volumes.root().resolve(volume).resolve(name));
     }
 
-    private DurableFile removal(Id<Volume> volume, long epoch) {
+    DurableFile removal(Id<Volume> volume, long epoch) {
         return new DurableFile(volumes.root().resolve(".removed").resolve(volume + "-" + epoch));
     }
 
@@ -120,7 +119,7 @@ public final class VolumeCopies {
     }
 
     Optional<Claim> claim(String name) throws IOException {
-        return file(name, CLAIM)
+        return new DurableFile(Volumes.claimMark(data(name)))
                 .load()
                 .map(bytes -> Codec.JSON.read(bytes, Claim.class))
                 .filter(claim ->
@@ -219,7 +218,7 @@ public final class VolumeCopies {
         host.create(order.name(), order.labels());
         file(order.name(), EXPIRY).remove();
         file(order.name(), FILLED).remove();
-        file(order.name(), CLAIM).save(claimOf(order));
+        new DurableFile(Volumes.claimMark(data(order.name()))).save(claimOf(order));
     }
 
     private byte[] claimOf(VolumeOrder order) {
@@ -250,7 +249,7 @@ public final class VolumeCopies {
 
     void install(VolumeOrder order, String transfer) throws IOException {
         Path incoming = incoming(order.volume(), transfer);
-        new DurableFile(incoming.resolve(CLAIM)).save(claimOf(order));
+        new DurableFile(Volumes.claimMark(incoming.resolve("_data"))).save(claimOf(order));
         volumes.install(incoming, order.name(), order.labels());
         LOG.log(INFO, () -> "volume arrived name=%s epoch=%d".formatted(order.name(), order.epoch()));
     }
@@ -267,15 +266,19 @@ public final class VolumeCopies {
     ///
     /// @throws IOException if a container that passes the test runs with the volume
     void refuseRunning(String name, Predicate<Container> counts) throws IOException {
-        for (Container seen : users(name)) {
-            if (counts.test(seen) && isRunning(seen)) {
+        refuseRunning(host, name, counts);
+    }
+
+    static void refuseRunning(KeeperHost host, String name, Predicate<Container> counts) throws IOException {
+        for (Container seen : users(host, name)) {
+            if (counts.test(seen) && isRunning(host, seen)) {
                 throw new IOException("container %s runs with volume %s on its node: stop it"
                         .formatted(seen.plan().name(), name));
             }
         }
     }
 
-    private boolean isRunning(Container seen) throws IOException {
+    private static boolean isRunning(KeeperHost host, Container seen) throws IOException {
         try {
             return host.settled(seen.id()).state().isRunning();
         } catch (ContainersException failed) {
@@ -287,7 +290,11 @@ public final class VolumeCopies {
     }
 
     private List<Container> users(String name) {
-        String data = data(name).toString();
+        return users(host, name);
+    }
+
+    private static List<Container> users(KeeperHost host, String name) {
+        String data = data(host.volumes(), name).toString();
         return host.containers().list().stream()
                 .filter(container -> Volumes.uses(container, data))
                 .toList();

@@ -10,17 +10,19 @@ import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.RepositorySeries;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.docker.Carrier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Answers what only this node knows about a volume: its local copies, and its snapshots if the repository is a
 /// directory.
-public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
+public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carrier) {
     public static final String KIND = "volumes";
 
     /// The newest backups that fit into one message.
@@ -43,6 +45,9 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
 
     public record Copies(String volume) implements Question {}
 
+    /// See [Carrier#respond].
+    public record OfDocker(Optional<Carrier.Carry> carry) implements Question {}
+
     /// A local volume with files.
     ///
     /// @param kind `moved`, `replaced`, or empty if it has the volume's own name
@@ -56,11 +61,15 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
     }
 
     /// @param error empty if the node has answered
-    public record Response(List<Backup> backups, List<Copy> copies, String error) {
+    public record Response(List<Backup> backups, List<Copy> copies, String error, Optional<Carrier.Response> docker) {
         public Response {
             backups = List.copyOf(backups);
             copies = List.copyOf(copies);
             error = Printable.line(error);
+        }
+
+        public Carrier.Response requireDocker() throws IOException {
+            return docker.orElseThrow(() -> new IOException("it said nothing about Docker"));
         }
     }
 
@@ -69,12 +78,13 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
             return switch (question) {
                 case Snapshots snapshots -> {
                     List<Backup> all = snapshots.read(setup);
-                    yield new Response(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "");
+                    yield new Response(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "", Optional.empty());
                 }
-                case Copies(String volume) -> new Response(List.of(), copies(volume), "");
+                case Copies(String volume) -> new Response(List.of(), copies(volume), "", Optional.empty());
+                case OfDocker(var carry) -> new Response(List.of(), List.of(), "", Optional.of(carrier.respond(carry)));
             };
         } catch (IOException failed) {
-            return new Response(List.of(), List.of(), String.valueOf(failed.getMessage()));
+            return new Response(List.of(), List.of(), String.valueOf(failed.getMessage()), Optional.empty());
         }
     }
 

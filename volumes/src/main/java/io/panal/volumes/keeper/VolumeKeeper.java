@@ -6,14 +6,17 @@ import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Custody;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.volumes.backup.Trials;
 import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.backup.VolumeRestores;
+import io.panal.volumes.docker.Carrier;
 import io.panal.volumes.transfer.Pass;
 import java.io.IOException;
 import java.net.Socket;
@@ -57,6 +60,7 @@ public final class VolumeKeeper implements AutoCloseable {
     private static final long FREE_STEP_BYTES = 16 << 20;
 
     private final KeeperHost host;
+    private final Carrier carrier;
     private final VolumeCopies copies;
     private final Receptions receptions;
     private final Senders senders;
@@ -85,7 +89,8 @@ public final class VolumeKeeper implements AutoCloseable {
     private record Round(long number, List<VolumeOrder> orders, Map<String, VolumeReports.News> owned) {}
 
     /// @param node this one
-    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, Trials trials) {
+    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, Trials trials, Carrier carrier) {
+        this.carrier = carrier;
         this.host = host;
         this.copies = new VolumeCopies(host, node);
         VolumeRestores restores = saving.restores(trials);
@@ -100,6 +105,7 @@ public final class VolumeKeeper implements AutoCloseable {
     /// @param leader must not block; drops the message if no session is open
     public void start(Consumer<VolumeReports> leader) {
         host.serve(Optional.of(this));
+        carrier.pinnedBy(Optional.of(new CarriedPins(copies, () -> orders, this)));
         thread = Optional.of(LastingThreads.virtual("volumes").start(() -> run(leader)));
     }
 
@@ -145,6 +151,23 @@ public final class VolumeKeeper implements AutoCloseable {
                 case null, default -> throw new IOException("volume %s no longer belongs to this node".formatted(name));
             }
         }
+    }
+
+    /// @param mounts those of a task, with their placeholders filled in
+    /// @throws IOException if Docker still has the files of one
+    public void refuseUncarried(List<ContainerSpec.Mount> mounts) throws IOException {
+        for (ContainerSpec.Mount mount : mounts) {
+            if (VolumeUse.isNamedAndLocal(mount)) {
+                carrier.refuseUncarried(mount.source(), mount.volumeLabels());
+            }
+        }
+    }
+
+    /// A round's report has left when the next round ends.
+    void awaitReport() throws InterruptedException {
+        Deadline end = Deadline.after(TARGET_TIMEOUT);
+        Round _ = await(_ -> true, end);
+        Round _ = await(_ -> true, end);
     }
 
     /// The first round that begins after this call and meets the condition; at the deadline, the last one.
@@ -200,14 +223,14 @@ public final class VolumeKeeper implements AutoCloseable {
         Duration pause = IDLE_PAUSE;
         try {
             while (true) {
-                boolean _ = wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                rest(pause, told.map(VolumeReports::inDocker).orElse(List.of()));
                 int _ = wakeUps.drainPermits();
                 long number = begun.incrementAndGet();
                 if (orders.isEmpty()) {
                     continue;
                 }
                 List<VolumeOrder> present = orders.get();
-                VolumeReports reports = round(number, present);
+                VolumeReports reports = carrier.undisturbed(() -> round(number, present));
                 if (isUntold.getAndSet(false) || !told.equals(Optional.of(reports))) {
                     leader.accept(reports);
                     told = Optional.of(reports);
@@ -231,6 +254,23 @@ public final class VolumeKeeper implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Docker does not say when its volumes change, so a server that has it is looked at more often.
+    private void rest(Duration pause, List<String> inDocker) throws InterruptedException {
+        Deadline end = Deadline.after(pause);
+        Duration step = carrier.hasDocker() ? BUSY_PAUSE : pause;
+        boolean isDue = false;
+        while (!isDue) {
+            isDue = wakeUps.tryAcquire(step.toMillis(), TimeUnit.MILLISECONDS)
+                    || step.equals(pause)
+                    || end.isOver()
+                    || !inDocker().equals(inDocker);
+        }
+    }
+
+    private List<String> inDocker() {
+        return carrier.uncarried().stream().limit(VolumeReports.UNCLAIMED_MAX).toList();
     }
 
     /// The start and the end of a standby's round are no reason to measure all volumes.
@@ -276,7 +316,7 @@ public final class VolumeKeeper implements AutoCloseable {
                 .collect(Collectors.toSet()));
         Map<String, Volume.Content> unclaimed = unclaimed(present, reports::add);
         return new VolumeReports(
-                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes());
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), inDocker());
     }
 
     /// Follows the disk only in steps of an eighth, because each change is a report.
@@ -302,7 +342,10 @@ public final class VolumeKeeper implements AutoCloseable {
             for (int steps = 0; steps < STEPS_MAX; steps++) {
                 Custody.Held held = copies.held(order);
                 switch (Custody.next(order, held)) {
-                    case CLAIM -> copies.claim(order);
+                    case CLAIM -> {
+                        carrier.refuseUncarried(order.name(), order.labels());
+                        copies.claim(order);
+                    }
                     case INSTALL -> copies.install(order, ((VolumeOrder.Own) order.role()).arrival());
                     case SET_ASIDE -> copies.setAside(order.name(), order.role().equals(new VolumeOrder.Release(true)));
                     case DELETE -> copies.delete(order.name());
@@ -455,6 +498,7 @@ public final class VolumeKeeper implements AutoCloseable {
     @Override
     public void close() {
         host.serve(Optional.empty());
+        carrier.pinnedBy(Optional.empty());
         thread.ifPresent(Thread::interrupt);
         upkeep.close();
         jobs.values().forEach(Job::cancel);

@@ -44,7 +44,7 @@ public final class Control {
             case Command.RemoveNetwork remove -> NetworkControl.remove(remove, turn);
             case Command.HostGuest host -> GuestControl.host(host, turn);
             case Command.DropGuests drop -> GuestControl.drop(drop, turn);
-            case Command.ChangeVolume change -> VolumeControl.apply(change, turn);
+            case Command.ChangeVolume change -> VolumeControl.apply(change, turn, unclaimed);
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->

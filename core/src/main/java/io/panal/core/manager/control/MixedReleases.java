@@ -50,7 +50,7 @@ public final class MixedReleases {
         };
     }
 
-    private static String release(Node node) {
+    public static String release(Node node) {
         return node.description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
     }
 

@@ -50,6 +50,7 @@ public final class Repetition {
                             VolumeRequest.BackUp _,
                             VolumeRequest.Verify _,
                             VolumeRequest.TakeOver _,
+                            VolumeRequest.Carried _,
                             VolumeRequest.Adopt _ -> true;
                     case VolumeRequest.Cancel _, VolumeRequest.Forget _, VolumeRequest.Remove _ -> false;
                 };

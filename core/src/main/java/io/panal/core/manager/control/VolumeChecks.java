@@ -1,14 +1,17 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Label;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeSettings;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.core.volume.VolumeWriters;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,13 +31,30 @@ final class VolumeChecks {
     /// A directory's name has at most 255, and a copy that is set aside gets a longer one.
     static final int NAME_CHARACTERS_MAX = 200;
 
+    private static final int UNCARRIED_NAMED_MAX = 5;
+
     private VolumeChecks() {}
 
     /// Refuses a promise of backups or moves that the swarm could not keep.
     static Optional<String> refusal(Service service, View view, UnclaimedVolumes unclaimed) {
         return ofLabels(service, view)
                 .or(() -> VolumeWriters.refusal(service, view))
+                .or(() -> uncarried(service, view, unclaimed))
                 .or(() -> unknownExternal(service, view, unclaimed));
+    }
+
+    /// A service can always be stopped.
+    private static Optional<String> uncarried(Service service, View view, UnclaimedVolumes unclaimed) {
+        if (service.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0) {
+            return Optional.empty();
+        }
+        List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
+        Predicate<Node> isAllowed = node -> Constraint.allMatch(constraints, node);
+        return VolumeUse.all(service)
+                .flatMap(use -> UncarriedVolumes.refusal(use, isAllowed, unclaimed, view).stream())
+                .distinct()
+                .limit(UNCARRIED_NAMED_MAX)
+                .reduce((one, other) -> one + "\n" + other);
     }
 
     /// Both clients give a stack's own volumes its label, and an external one none.

@@ -13,6 +13,8 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.StandbyGroup;
+import io.panal.core.volume.UncarriedVolumes;
+import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +27,11 @@ import java.util.stream.Stream;
 final class VolumeControl {
     private VolumeControl() {}
 
-    static Response apply(Command.ChangeVolume command, Turn turn) {
+    static Response apply(Command.ChangeVolume command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Volume> found = turn.view().volumeNamed(command.name());
         if (found.isEmpty()
                 && !(command.request() instanceof VolumeRequest.Restore
+                        || command.request() instanceof VolumeRequest.Carried
                         || command.request() instanceof VolumeRequest.Adopt)) {
             return new Response.Missing(
                     "volume %s not found: `panal volume ls` lists the pinned volumes; `docker volume` on its node manages any other"
@@ -44,6 +47,10 @@ final class VolumeControl {
             case VolumeRequest.TakeOver takeover -> takeOver(volume, takeover, turn);
             case VolumeRequest.Cancel _ -> cancel(volume, turn);
             case VolumeRequest.Forget(long epoch) -> forget(volume, epoch, turn);
+            case VolumeRequest.Carried(Id<Node> node, boolean isBack) ->
+                UncarriedVolumes.isInPanalOn(volume.name(), node, unclaimed, turn.view()) != isBack
+                        ? begun(volume.name())
+                        : new Response.Conflict("the node has not reported volume %s yet".formatted(volume.name()));
             case VolumeRequest.Remove _ -> remove(volume, turn);
         };
     }

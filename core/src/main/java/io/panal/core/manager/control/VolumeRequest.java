@@ -83,6 +83,10 @@ public sealed interface VolumeRequest {
     @Since("0.3.0")
     record TakeOver(String id, long epoch) implements VolumeRequest {}
 
+    /// Changes nothing, and succeeds once the leader knows that a node has taken it from Docker, or handed it back.
+    @Since("0.3.0")
+    record Carried(Id<Node> node, boolean isBack) implements VolumeRequest {}
+
     /// Deletes it with its files.
     record Remove() implements VolumeRequest {}
 }

@@ -194,6 +194,7 @@ public final class Dispatcher {
     public void reported(ManagerEvent.VolumesReported event) {
         if (isCurrent(event.node(), event.session())) {
             unclaimed.reported(event.node(), event.reports().unclaimed());
+            unclaimed.reportedInDocker(event.node(), event.reports().inDocker());
             event.reports().freeBytes().ifPresent(bytes -> unclaimed.measured(event.node(), bytes));
             inbox.add(event.node(), event.reports().reports());
         }

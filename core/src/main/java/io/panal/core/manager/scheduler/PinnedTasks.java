@@ -9,6 +9,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
+import io.panal.core.volume.UncarriedVolumes;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
@@ -48,6 +49,7 @@ final class PinnedTasks {
         for (String name : names) {
             if (view.volumeNamed(name).isPresent()
                     || unclaimed.isKnown(name)
+                    || !unclaimed.inDocker(name, view).isEmpty()
                     || !view.mounts().usersOf(name).equals(alone)) {
                 return false;
             }
@@ -73,9 +75,9 @@ final class PinnedTasks {
         List<String> names = names(task, turn.view());
         Optional<Volume> bound =
                 volumes(names).stream().filter(PinnedTasks::isBound).findFirst();
-        Optional<String> ambiguous = bound.isEmpty() ? ambiguous(names) : Optional.empty();
-        if (ambiguous.isPresent()) {
-            refuse(task, ambiguous.get());
+        Optional<String> unsettled = uncarried(task).or(() -> bound.isEmpty() ? ambiguous(names) : Optional.empty());
+        if (unsettled.isPresent()) {
+            refuse(task, unsettled.get());
             return true;
         }
         Optional<Node> node = bound.isEmpty()
@@ -101,6 +103,13 @@ final class PinnedTasks {
         if (!task.status().err().equals(reason)) {
             turn.put(task.waitingBecause(Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
         }
+    }
+
+    private Optional<String> uncarried(Task task) {
+        View view = turn.view();
+        return VolumeClaims.desired(task, view).stream()
+                .flatMap(use -> UncarriedVolumes.refusal(use, _ -> true, unclaimed, view).stream())
+                .findFirst();
     }
 
     /// Only a user knows which of several copies has the right data.

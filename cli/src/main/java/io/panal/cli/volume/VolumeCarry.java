@@ -1,0 +1,165 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.Columns;
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.volume.DockerVolumes;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// `volume carry`.
+final class VolumeCarry {
+    private VolumeCarry() {}
+
+    static Subcommand command() {
+        var usage = CommandUsage.of(
+                "panal volume carry",
+                "[OPTIONS] VOLUME [VOLUME...]",
+                "Hand volumes over from Docker to Panal on their server, without copying",
+                """
+                --as string   Name of the volume on the other side
+                --back   Hand them from Panal to Docker
+                --list   List Docker's volumes on all nodes, and change nothing
+                --node string   Node that has the volumes, if several have; "self" needs no manager
+                """,
+                CommandUsage.Arity.ANY);
+        return new Subcommand.Leaf(usage, VolumeCarry::run);
+    }
+
+    private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<String> names = arguments.operands().stream().distinct().toList();
+        if (names.isEmpty() && !arguments.isOn("list")) {
+            throw CommandFailure.because("name the volumes to carry: `panal volume carry --list` shows Docker's");
+        }
+        if (names.size() != 1 && !arguments.text("as").isEmpty()) {
+            throw CommandFailure.because("--as names one volume: carry the others with another command");
+        }
+        try {
+            return arguments.isOn("list") ? list(names, arguments.text("node"), session) : carry(names, arguments, session);
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                throw CommandFailure.because(
+                        "this daemon cannot carry volumes: talk to Panal 0.3.0 or later, as with `panal -H unix:///run/panal/docker.sock`");
+            }
+            throw refused;
+        }
+    }
+
+    private static int carry(List<String> names, Arguments arguments, Session session) throws CommandFailure, IOException {
+        boolean isBack = arguments.isOn("back");
+        String given = arguments.text("node");
+        Map<String, Server> servers = given.isEmpty() ? servers(names, isBack, session.engine()) : Map.of();
+        Server otherwise = given.equals("self") || given.isEmpty() ? new Server("", "") : new Server(given, given);
+        List<DockerVolumes.Carry> carries = names.stream()
+                .map(name -> new DockerVolumes.Carry(servers.getOrDefault(name, otherwise).id(), name, arguments.text("as"), isBack))
+                .toList();
+        int status = 0;
+        for (DockerVolumes.Outcome outcome : DockerVolumes.carry(session.engine(), carries)) {
+            DockerVolumes.Carry carry = outcome.carry();
+            if (outcome.error().isEmpty()) {
+                session.out().println("Volume %s is %s in %s on %s%s.".formatted(
+                        carry.name(),
+                        outcome.isChanged() ? "now" : "already",
+                        isBack ? "Docker" : "Panal",
+                        shown(servers.getOrDefault(carry.name(), otherwise).hostname()),
+                        carry.newName().isEmpty() ? "" : ", as " + carry.newName()));
+                session.out().flush();
+            } else {
+                session.err().println(outcome.error());
+                status = 1;
+            }
+        }
+        return status;
+    }
+
+    private record Server(String id, String hostname) {}
+
+    private static String shown(String hostname) {
+        return hostname.isEmpty() ? "this server" : hostname;
+    }
+
+    /// Finds each volume's server, and never guesses. Carried volumes count too, so that a repeated command does not
+    /// take an old copy.
+    ///
+    /// @return without the volumes that only the daemon's server can have
+    private static Map<String, Server> servers(List<String> names, boolean isBack, EngineClient engine) throws CommandFailure, IOException {
+        Map<String, Server> servers = new TreeMap<>();
+        if (isBack && engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable")) {
+            for (JsonObject pin : SwarmVolumes.list(engine).orElse(List.of())) {
+                servers.put(pin.text("Name"), new Server(pin.text("NodeID"), pin.text("Hostname")));
+            }
+        }
+        List<String> open = names.stream().filter(name -> !servers.containsKey(name)).toList();
+        if (open.isEmpty()) {
+            return servers;
+        }
+        DockerVolumes.Listing listing = DockerVolumes.list(engine);
+        if (!listing.silent().isEmpty()) {
+            DockerVolumes.Silent silent = listing.silent().getFirst();
+            throw CommandFailure.because(unknown(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
+        }
+        for (String name : open) {
+            List<Server> holders = listing.volumes().stream()
+                    .filter(volume -> volume.name().equals(name))
+                    .map(volume -> new Server(volume.nodeId(), volume.hostname()))
+                    .toList();
+            if (holders.size() > 1) {
+                throw CommandFailure.because(
+                        "Docker has a volume %1$s on %2$s, and some may be old: choose with --node. `panal volume carry --list %1$s` shows their users"
+                                .formatted(name, holders.stream().map(Server::hostname).collect(Collectors.joining(" and "))));
+            }
+            holders.forEach(holder -> servers.put(name, holder));
+        }
+        return servers;
+    }
+
+    private static String unknown(DockerVolumes.Silent silent) {
+        return "Docker's volumes on %s are unknown: %s".formatted(shown(silent.hostname()), silent.reason());
+    }
+
+    private static int list(List<String> names, String node, Session session) throws CommandFailure, IOException {
+        if (!node.isEmpty()) {
+            throw CommandFailure.because("--list shows all nodes: leave --node out");
+        }
+        DockerVolumes.Listing listing = DockerVolumes.list(session.engine());
+        List<DockerVolumes.Found> volumes = listing.volumes().stream()
+                .filter(volume -> names.isEmpty() || names.contains(volume.name()))
+                .toList();
+        session.out().print(Columns.align(
+                volumes.stream().map(VolumeCarry::row).collect(Collectors.joining("", "NODE\tVOLUME\tSTATUS\tUSED BY\n", ""))));
+        session.out().flush();
+        for (DockerVolumes.Found volume : volumes) {
+            if (!volume.obstacle().isEmpty()) {
+                session.err().println("Warning: %s on %s: %s".formatted(volume.name(), shown(volume.hostname()), volume.obstacle()));
+            }
+        }
+        listing.silent().forEach(silent -> session.err().println(unknown(silent)));
+        return listing.silent().isEmpty() ? 0 : 1;
+    }
+
+    private static String row(DockerVolumes.Found volume) {
+        String status = switch (volume.state()) {
+            case FILLED, EMPTY -> volume.users().stream().anyMatch(DockerVolumes.User::isRunning)
+                    ? "In use"
+                    : volume.state() == DockerVolumes.State.EMPTY ? "Empty" : "Unused";
+            case CARRIED -> "Carried";
+            case ELSEWHERE -> "Nothing to carry";
+        };
+        String users = volume.users().stream()
+                .map(user -> (user.service().isEmpty() ? user.container() : user.service()) + ":" + user.target())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return String.join("\t", shown(volume.hostname()), volume.name(), status, users) + "\n";
+    }
+}

@@ -1,0 +1,80 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Label;
+import io.panal.core.model.Node;
+import io.panal.core.model.Settings;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.setting.LabelPlace;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Keeps tasks from starting with an empty volume while a Docker on one of the servers has the files.
+public final class UncarriedVolumes {
+    private static final String ADVICE =
+            "stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true";
+
+    private UncarriedVolumes() {}
+
+    public static boolean ignoresDocker(Map<String, String> labels) {
+        return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_IGNORE_DOCKER);
+    }
+
+    /// Once Panal has the files of a pinned volume, Docker's copies on other servers are old ones. Of any other
+    /// volume, each server has its own.
+    ///
+    /// @param isAllowed whether the service may run on a node
+    public static Optional<String> refusal(VolumeUse use, Predicate<Node> isAllowed, UnclaimedVolumes unclaimed, View view) {
+        List<Node> holders = unclaimed.inDocker(use.name(), view);
+        if (holders.isEmpty() || ignoresDocker(use.labels()) || view.nodes().all().stream().noneMatch(isAllowed)) {
+            return Optional.empty();
+        }
+        Optional<Id<Node>> owner = view.volumeNamed(use.name()).flatMap(Volume::owner);
+        boolean isInPanal = unclaimed.isShared(use.name(), view)
+                || !unclaimed.holders(List.of(use.name()), Volume.Content.FILLED, view).isEmpty();
+        List<String> servers = holders.stream()
+                .filter(node -> use.isPinned() || use.mayFollow()
+                        ? owner.map(node.id()::equals).orElse(!isInPanal)
+                        : isAllowed.test(node) && owner.stream().allMatch(node.id()::equals))
+                .map(Node::hostname)
+                .sorted()
+                .toList();
+        if (servers.isEmpty()) {
+            return Optional.empty();
+        }
+        String arguments = "--node %s %s".formatted(servers.size() == 1 ? servers.getFirst() : "NODE", use.name());
+        return Optional.of(sentence(use.name(), String.join(" and ", servers), arguments));
+    }
+
+    /// A node's reason to refuse a container.
+    public static String onThisServer(String name) {
+        return sentence(name, "this server", name);
+    }
+
+    private static String sentence(String name, String servers, String arguments) {
+        return "volume %s is still in Docker on %s: %s"
+                .formatted(name, servers, ADVICE.formatted(arguments, Label.VOLUME_IGNORE_DOCKER));
+    }
+
+    /// Why what a node has under a name is not the volume that Panal's services use.
+    public static Optional<String> pinnedElsewhere(String name, Id<Node> node, View view) {
+        boolean isOnEachNode = view.servicesMounting(name).stream()
+                .flatMap(VolumeUse::all)
+                .anyMatch(use -> use.name().equals(name) && !use.isPinned() && !use.mayFollow());
+        return view.volumeNamed(name)
+                .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(node) && !isOnEachNode)
+                .map(volume ->
+                        "Panal has volume %1$s on %2$s: give that node, or `panal volume rm %1$s` if you do not need its files"
+                                .formatted(name, volume.home().hostname()));
+    }
+
+    /// Whether the leader has had a node's report of a hand-over.
+    public static boolean isInPanalOn(String name, Id<Node> node, UnclaimedVolumes unclaimed, View view) {
+        return unclaimed.inDocker(name, view).stream().noneMatch(holder -> holder.id().equals(node))
+                && (unclaimed.has(node, name) || view.volumeNamed(name).filter(volume -> volume.isOwnedBy(node)).isPresent());
+    }
+}

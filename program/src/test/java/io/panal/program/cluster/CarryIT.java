@@ -1,0 +1,274 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Volumes go between the real Docker and Panal, on the manager `one` and the worker `two`.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CarryIT {
+    private static final String DOCKER = "/var/lib/docker/volumes/";
+    private static final String PANAL = "/var/lib/panal/volumes/";
+    private static final String STACK = """
+            version: "3.8"
+            services:
+              db:
+                image: %s
+                command: [sh, -c, "echo panal >>/data/rows; exec sleep 100000"]
+                stop_signal: SIGKILL
+                volumes: ["db:/data"]
+            volumes:
+              db:
+                labels: {io.panal.volume.standby: 5s}
+            """;
+
+    private MachineDocker docker;
+    private Place place;
+    private ImageRegistry registry;
+    private String image;
+
+    @BeforeAll
+    void start() throws Exception {
+        docker = MachineDocker.fetch();
+        place = Place.make();
+        place.create("one", "two");
+        registry = ImageRegistry.in(place, "busybox");
+        image = registry.image("busybox");
+        // On the worker, `rename` meets two mounts of one file system.
+        on("two", "mkdir /var/lib/panal/.docker; mount --bind /var/lib/panal/.docker /var/lib/docker");
+        docker.start(place, "one");
+        docker.start(place, "two");
+        panal("swarm init --advertise-addr " + place.address("one")).must();
+        String token = panal("swarm join-token -q worker").must();
+        place.panal("two", "swarm", "join", "--token", token, place.address("one") + ":2377").must();
+        awaitWorker();
+    }
+
+    @AfterAll
+    void remove() {
+        if (registry != null) {
+            registry.close();
+        }
+        place.close();
+    }
+
+    private Ran panal(String line) {
+        return place.panal("one", line.split(" "));
+    }
+
+    private String on(String machine, String script) {
+        return place.inside(machine, "set -e; " + script).must();
+    }
+
+    private void awaitWorker() {
+        Eventually.asserted(() -> panal("volume carry --list").must());
+    }
+
+    /// Gives Docker a volume whose one row is the machine's name.
+    private void fill(String machine, String names) {
+        on(machine, "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER));
+    }
+
+    /// A service without an image starts nothing while the leader does not know yet.
+    private void awaitRefusal(String volume, String servers) {
+        Eventually.asserted(() -> {
+            Ran created = panal("service create -d --name probe --mode global --no-resolve-image --mount src=%s,dst=/data %s-absent"
+                    .formatted(volume, image));
+            panal("service rm probe");
+            assertRefused(created, "volume %s is still in Docker on %s:".formatted(volume, servers));
+        });
+    }
+
+    private Ran service(String name, String options) {
+        return panal("service create -d --stop-signal KILL --name %s %s %s sleep 100000".formatted(name, options, image));
+    }
+
+    private void awaitTasks(String service, String text) {
+        Eventually.asserted(() -> assertThat(panal("service ps --no-trunc --format {{.Node}}:{{.CurrentState}}:{{.Error}} " + service).must())
+                .contains(text));
+    }
+
+    private void awaitRows(String volume, String rows) {
+        Eventually.is("the rows", rows, () -> on("two", "xargs <" + PANAL + volume + "/_data/rows"));
+    }
+
+    private static void assertRefused(Ran ran, String... words) {
+        assertThat(ran.err()).as(ran.line()).contains(words);
+        assertThat(ran.status()).as(ran.line()).isNotZero();
+    }
+
+    @Test
+    void aDatabaseKeepsItsRowsThereAndBackAndThereAgain() throws IOException {
+        String file = Files.writeString(place.storage().resolve("shop.yml"), STACK.formatted(image)).toString();
+        Supplier<Ran> deploy = () -> place.docker("one", "stack", "deploy", "-c", file, "shop");
+        fill("one", "shop_db");
+        fill("two", "shop_db");
+        on("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
+        String identity = "stat -c '%%i %%u %%a' %sshop_db/_data/{.,rows}";
+        String before = on("two", "chown -R 70 " + DOCKER + "shop_db/_data; " + identity.formatted(DOCKER));
+        awaitRefusal("shop_db", "one and two");
+
+        assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
+        assertThat(panal("volume carry --list shop_db").must()).containsPattern("one +shop_db +Unused *\ntwo +shop_db +In use +db:/data");
+        assertRefused(panal("volume carry shop_db"), "on one and two", "--node");
+        assertRefused(panal("volume carry --node two shop_db"), "Docker's container db runs");
+        on("two", "docker kill db; docker wait db");
+        assertThat(panal("volume carry --node two shop_db").must()).isEqualTo("Volume shop_db is now in Panal on two.");
+        deploy.get().must();
+        awaitRows("shop_db", "two panal");
+        assertThat(on("two", identity.formatted(PANAL))).isEqualTo(before);
+        assertRefused(place.inside("two", "docker start db"), "no such file");
+        assertThat(panal("volume carry --node two shop_db").must()).contains("already");
+        assertRefused(panal("volume carry --node one shop_db"), "Panal has volume shop_db on two");
+        place.awaitStandby("one", "shop_db");
+
+        assertRefused(panal("volume carry --back shop_db"), "runs with volume shop_db");
+        panal("service update -d --constraint-add node.labels.open==yes shop_db").must();
+        Eventually.asserted(() -> panal("volume carry --back shop_db").must());
+        assertThat(panal("volume ls").must()).containsPattern("shop_db +No node");
+        assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
+        assertRefused(place.docker("two", "run", "-v", "shop_db:/data", image, "true"), "panal volume carry shop_db");
+        panal("node update --label-add open=yes one").must();
+        awaitTasks("shop_db", "is still in Docker");
+        Eventually.is("the standby's files", "", () -> on("one", "ls " + PANAL + ".incoming"));
+        on("one", "test ! -e " + PANAL + "shop_db");
+        assertThat(panal("volume carry --back --node two shop_db").must()).contains("already");
+        on("two", "docker start db; docker exec db sh -c 'echo docker >>/data/rows'; docker rm -f db");
+
+        panal("volume carry --node two shop_db").must();
+        deploy.get().must();
+        awaitRows("shop_db", "two panal docker panal");
+        place.awaitStandby("one", "shop_db");
+        panal("service rm shop_db").must();
+    }
+
+    @Test
+    void eachServerHasItsOwnVolumeOfAGlobalService() {
+        fill("one", "logs");
+        fill("two", "logs of-two");
+        panal("volume carry --node one logs").must();
+        awaitRefusal("logs", "two");
+        // Only the node knows this name.
+        service("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data").must();
+        awaitTasks("named", "`panal volume carry of-two`");
+        on("two", "test ! -e " + PANAL + "of-two");
+
+        place.panal("two", "volume", "carry", "logs", "of-two").must();
+        awaitTasks("named", "two:Running");
+        awaitRows("of-two", "two");
+        service("logs", "--mode global --mount src=logs,dst=/data").must();
+        panal("service rm named logs").must();
+    }
+
+    @Test
+    void aLabelLetsAVolumeBeginEmptyAndThenNeitherSideIsOverwritten() {
+        fill("two", "cache");
+        awaitRefusal("cache", "two");
+        service("cache", "--constraint node.hostname==two --mount src=cache,dst=/data,volume-label=io.panal.volume.ignore-docker=true").must();
+        awaitTasks("cache", "two:Running");
+        panal("service rm cache").must();
+        on("two", "echo panal >>" + PANAL + "cache/_data/rows");
+
+        assertRefused(panal("volume carry cache"), "nothing is overwritten");
+        Eventually.asserted(() -> assertRefused(panal("volume carry --back cache"), "nothing is overwritten"));
+        assertThat(on("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL))).isEqualTo("two\npanal");
+    }
+
+    @Test
+    void anAnonymousVolumeGetsAName() {
+        String name = on("two", """
+                docker run --name forgotten --network none -v /data %s sh -c 'echo row >/data/rows'
+                docker inspect -f '{{(index .Mounts 0).Name}}' forgotten""".formatted(image));
+        assertThat(panal("volume carry --list").must()).containsPattern(name + " +Unused +forgotten:/data");
+
+        panal("volume carry --as found " + name).must();
+        assertThat(panal("volume carry --as found " + name).must()).contains("already");
+        assertRefused(panal("volume carry --as other " + name), "Docker has no files");
+        assertRefused(panal("volume carry --as ../up " + name), "no name for a volume");
+        assertThat(place.docker("two", "run", "--name", "reader", "-v", "found:/data", image, "cat", "/data/rows").must()).isEqualTo("row");
+        panal("volume carry --back --node two found").must();
+        assertThat(place.docker("two", "start", "reader").status()).isNotZero();
+        on("two", "test ! -e " + PANAL + "found/_data");
+        assertThat(on("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows")).isEqualTo("row");
+    }
+
+    @Test
+    void whatCannotBeRenamedStaysWhereItIs() {
+        fill("two", "far bound");
+        on("two", """
+                docker volume create -o type=tmpfs -o device=tmpfs share
+                docker run -d --name user --network none -v share:/share -v %1$sbound/_data:/data %3$s sleep 100000
+                docker exec user touch /share/file
+                mkdir -p %2$sfar; mount -t tmpfs tmpfs %2$sfar""".formatted(DOCKER, PANAL, image));
+
+        assertRefused(panal("volume carry far bound absent"), "different file systems", "has it mounted", "has no files");
+        assertThat(panal("volume carry --list").said()).contains("Warning: far on two", "Nothing to carry");
+        service("share", "--constraint node.hostname==two --mount src=share,dst=/data").must();
+        awaitTasks("share", "two:Running");
+        panal("service rm share").must();
+        on("two", "docker rm -f user; cat " + DOCKER + "{far,bound}/_data/rows");
+        assertRefused(panal("volume carry share"), "nothing to carry");
+    }
+
+    @Test
+    void twoCommandsAtOnceFinishWhatAKilledDaemonHasBegun() throws Exception {
+        String names = IntStream.range(0, 20).mapToObj(i -> "many" + i).collect(Collectors.joining(" "));
+        fill("two", names);
+        String killer = """
+                daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3 | sort -n | head -1)
+                touch /run/armed
+                until [ -e %smany0/docker ]; do sleep 0.002; done
+                kill -KILL $daemon""".formatted(PANAL);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<String> killed = threads.submit(() -> on("two", killer));
+            Eventually.asserted(() -> on("two", "test -e /run/armed"));
+            assertRefused(panal("volume carry --node two " + names), "could not carry");
+            killed.get();
+            awaitWorker();
+
+            for (String side : List.of(PANAL, DOCKER)) {
+                String line = "volume carry --node two " + (side.equals(DOCKER) ? "--back " : "") + names;
+                Future<Ran> rival = threads.submit(() -> panal(line));
+                String said = panal(line).must() + "\n" + rival.get().must();
+                assertThat(said.lines().filter(each -> each.contains("is now"))).isNotEmpty().doesNotHaveDuplicates();
+                assertThat(on("two", "cat " + side + "many*/_data/rows").lines()).hasSize(20).containsOnly("two");
+            }
+        }
+    }
+
+    @Test
+    void aHungOrStoppedDockerHoldsNoDeploymentUp() throws Exception {
+        fill("one", "late");
+        on("one", "kill -STOP $(cat /run/docker.pid)");
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<Ran> carry = threads.submit(() -> panal("volume carry --node one late"));
+            service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data").must();
+            awaitTasks("fresh", "one:Running");
+            assertRefused(carry.get(), "Docker does not answer");
+        } finally {
+            on("one", "kill -CONT $(cat /run/docker.pid)");
+        }
+        on("one", docker.script() + " stop");
+        try {
+            awaitRefusal("late", "one");
+            panal("volume carry late").must();
+            assertRefused(panal("volume carry --back late"), "start it first");
+        } finally {
+            docker.start(place, "one");
+        }
+        on("one", "test ! -e " + DOCKER + "late/_data");
+        panal("volume carry --back --node self late").must();
+        assertThat(on("one", "cat " + DOCKER + "late/_data/rows")).isEqualTo("one");
+    }
+}

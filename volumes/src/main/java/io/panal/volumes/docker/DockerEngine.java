@@ -1,0 +1,117 @@
+package io.panal.volumes.docker;
+
+import io.panal.core.codec.Codec;
+import io.panal.http.ParsedResponse;
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.Questions;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import tools.jackson.databind.JsonNode;
+
+/// Asks a dockerd what only it knows about its volumes. Requests have no version, so every release answers them.
+record DockerEngine(Path socket) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final List<String> STOPPED = List.of("created", "exited", "dead", "removing");
+
+    record Described(String name, String driver, String mountpoint, Map<String, String> labels) {
+        boolean isLocal() {
+            return driver.equals("local");
+        }
+    }
+
+    private record Listed(List<Described> volumes) {}
+
+    List<Described> volumes() throws IOException {
+        return ask("GET /volumes", new byte[0], Listed.class).map(Listed::volumes).orElse(List.of());
+    }
+
+    Optional<Described> find(String name) throws IOException {
+        return ask("GET /volumes/" + name, new byte[0], Described.class);
+    }
+
+    Described create(String name, Map<String, String> labels) throws IOException {
+        return ask("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), Described.class)
+                .orElseThrow(() -> new IOException("Docker did not create volume %s: see its log".formatted(name)));
+    }
+
+    /// All containers, by the names of their volumes.
+    Map<String, List<DockerVolume.User>> users() throws IOException {
+        Map<String, List<DockerVolume.User>> users = new TreeMap<>();
+        JsonNode containers = ask("GET /containers/json?all=1", new byte[0], JsonNode.class)
+                .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
+        for (JsonNode container : containers) {
+            JsonNode labels = container.path("Labels");
+            for (JsonNode mount : container.path("Mounts")) {
+                users.computeIfAbsent(mount.path("Name").asString(""), _ -> new ArrayList<>())
+                        .add(new DockerVolume.User(
+                                container.path("Names").path(0).asString("").replaceFirst("^/", ""),
+                                labels.path(Carrier.STACK).asString(""),
+                                labels.path("com.docker.swarm.service.name").asString(""),
+                                labels.path("com.docker.swarm.task.id").asString(""),
+                                mount.path("Destination").asString(""),
+                                !STOPPED.contains(container.path("State").asString(""))));
+            }
+        }
+        return users;
+    }
+
+    /// @return empty for status 404
+    private <T> Optional<T> ask(String request, byte[] body, Class<T> type) throws IOException {
+        Callable<Optional<T>> question = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
+        try {
+            return Questions.askAll(List.of(socket), _ -> question, TIMEOUT).getFirst().get();
+        } catch (CancellationException _) {
+            throw new IOException("Docker does not answer at %s within %d s: restart or stop it, and try again"
+                    .formatted(socket, TIMEOUT.toSeconds()));
+        } catch (ExecutionException failed) {
+            throw new IOException(
+                    "could not ask Docker at %s (%s): see its log, or name its socket in the daemon's variable %s"
+                            .formatted(
+                                    socket,
+                                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage(),
+                                    DockerHost.SOCKET_VARIABLE),
+                    failed);
+        } catch (InterruptedException _) {
+            throw Interrupts.failure("the request was cancelled");
+        }
+    }
+
+    private Optional<byte[]> exchange(String request, byte[] body) throws IOException {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            byte[] head = "%s HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
+                    .formatted(request, body.length)
+                    .getBytes(StandardCharsets.UTF_8);
+            OutputStream out = Channels.newOutputStream(channel);
+            out.write(head);
+            out.write(body);
+            var piece = ByteBuffer.allocate(16 << 10);
+            ParsedResponse.Source source = () -> channel.read(piece.clear()) < 0
+                    ? Optional.empty()
+                    : Optional.of(Arrays.copyOf(piece.array(), piece.position()));
+            try (var response = new ParsedResponse(source, request.split(" ", 2)[0])) {
+                byte[] json = response.readAllBytes();
+                if (response.status() >= 300 && response.status() != 404) {
+                    throw new IOException(Codec.JSON.parse(json).path("message").asString(""));
+                }
+                return response.status() == 404 ? Optional.empty() : Optional.of(json);
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.panal.volumes.docker;
+
+import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.Directories;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/// Finds this server's Docker and its volumes by reading files, so that a hung dockerd delays nothing, and systemd
+/// does not start a stopped one.
+public final class DockerHost {
+    static final String ROOT_VARIABLE = "PANAL_DOCKER_ROOT";
+    static final String SOCKET_VARIABLE = "PANAL_DOCKER_HOST";
+    private static final Path USUAL_RUN = Path.of("/run/panal");
+
+    private final Map<String, String> environment;
+    private final boolean isOfServer;
+
+    /// Stays known while dockerd is stopped.
+    private volatile List<String> lastArguments = List.of();
+
+    /// @param run the daemon's `exec-root`. With an unusual one it is an experiment or a test, which the server's
+    ///     Docker does not concern
+    public DockerHost(Path run, Map<String, String> environment) {
+        this.environment = Map.copyOf(environment);
+        this.isOfServer = run.equals(USUAL_RUN);
+    }
+
+    /// The parent of Docker's volumes, without links; empty if there is none.
+    Optional<Path> volumes() {
+        String named = environment.getOrDefault(ROOT_VARIABLE, "");
+        if (named.equals("none") || (named.isEmpty() && !isOfServer)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Path.of(named.isEmpty() ? dataRoot() : named, "volumes").toRealPath());
+        } catch (IOException | InvalidPathException _) {
+            return Optional.empty();
+        }
+    }
+
+    private String dataRoot() {
+        arguments().ifPresent(running -> lastArguments = running);
+        Path settings = Path.of(flag("--config-file").orElse("/etc/docker/daemon.json"));
+        return flag("--data-root").or(() -> member(settings, "data-root")).orElse("/var/lib/docker");
+    }
+
+    private Optional<String> flag(String name) {
+        return lastArguments.stream().dropWhile(word -> !word.equals(name)).skip(1).findFirst();
+    }
+
+    /// Empty unless dockerd runs.
+    private static Optional<List<String>> arguments() {
+        return text(Path.of("/run/docker.pid"))
+                .map(String::strip)
+                .filter(pid -> pid.matches("\\d+"))
+                .flatMap(pid -> text(Path.of("/proc", pid, "cmdline")))
+                .map(line -> List.of(line.split("[\0=]", -1)))
+                .filter(words -> words.getFirst().contains("dockerd"));
+    }
+
+    /// Empty while dockerd is stopped.
+    Optional<DockerEngine> engine() {
+        String named = environment.getOrDefault(SOCKET_VARIABLE, "").replaceFirst("^unix://", "");
+        if (!named.isEmpty()) {
+            return Optional.of(Path.of(named)).filter(Files::exists).map(DockerEngine::new);
+        }
+        return arguments().map(_ -> new DockerEngine(Path.of("/run/docker.sock")));
+    }
+
+    /// Does not touch the directory of a volume with a device, which may be a share that does not answer.
+    static DockerVolume.State state(Path data) throws IOException {
+        if (member(data.resolveSibling("opts.json"), "MountDevice").isPresent()) {
+            return DockerVolume.State.ELSEWHERE;
+        }
+        try {
+            return Directories.isEmpty(data) ? DockerVolume.State.EMPTY : DockerVolume.State.FILLED;
+        } catch (NoSuchFileException | NotDirectoryException _) {
+            return DockerVolume.State.CARRIED;
+        }
+    }
+
+    private static Optional<String> member(Path file, String name) {
+        try {
+            return text(file)
+                    .map(json -> Codec.JSON.parse(json.getBytes(StandardCharsets.UTF_8)).path(name))
+                    .filter(JsonNode::isString)
+                    .map(JsonNode::asString)
+                    .filter(text -> !text.isEmpty());
+        } catch (Codec.Malformed _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> text(Path file) {
+        try {
+            return Files.isRegularFile(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+}

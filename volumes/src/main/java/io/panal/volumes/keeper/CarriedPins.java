@@ -1,0 +1,64 @@
+package io.panal.volumes.keeper;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.model.Volume;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.volumes.docker.Carrier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Keeps the swarm's records right when a volume comes from Docker or goes there. For the swarm, going is a removal.
+///
+/// @param orders empty until a leader has sent some
+record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> orders, VolumeKeeper keeper)
+        implements Carrier.Pins {
+    @Override
+    public void refuseBusy(String name, boolean isLeaving) throws IOException {
+        boolean isFrozen = isLeaving && Files.exists(Volumes.frozenMark(copies.data(name)));
+        List<VolumeOrder> present = orders.get().orElse(List.of()).stream()
+                .filter(order -> order.name().equals(name))
+                .toList();
+        if (isFrozen || present.stream().map(VolumeOrder::role).anyMatch(CarriedPins::isBusy)) {
+            throw new IOException(
+                    "Panal is moving, saving, restoring or removing it: wait for that, or run `panal volume cancel %s`"
+                            .formatted(name));
+        }
+        for (VolumeOrder order : present) {
+            if (!isLeaving && Custody.next(order, copies.held(order)) == Custody.Step.MISSING) {
+                throw new IOException(
+                        "Panal misses its own files of this name: give them up first with `panal volume forget %s`"
+                                .formatted(name));
+            }
+        }
+    }
+
+    private static boolean isBusy(VolumeOrder.Role role) {
+        return switch (role) {
+            case VolumeOrder.Own owner ->
+                owner.send().isPresent()
+                        || owner.backup().isPresent()
+                        || owner.state() == Volume.State.REMOVING
+                        || (owner.state() == Volume.State.EXPECTED && !owner.arrival().isEmpty());
+            case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _ -> true;
+            case VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> false;
+        };
+    }
+
+    @Override
+    public Optional<DurableFile> leaving(String name) throws IOException {
+        keeper.removing(name);
+        return copies.claim(name).map(claim -> copies.removal(claim.volume(), claim.epoch()));
+    }
+
+    @Override
+    public void report() throws InterruptedException {
+        if (orders.get().isPresent()) {
+            keeper.awaitReport();
+        }
+    }
+}
