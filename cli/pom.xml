@@ -40,5 +40,9 @@
             <artifactId>panal-client</artifactId>
             <version>${project.version}</version>
         </dependency>
+        <dependency>
+            <groupId>tools.jackson.dataformat</groupId>
+            <artifactId>jackson-dataformat-toml</artifactId>
+        </dependency>
     </dependencies>
 </project>

@@ -1,34 +1,28 @@
 package io.panal.cli.route;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.TreeMap;
+import io.panal.core.model.TraefikFiles;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.ListKind;
-import io.panal.client.json.Json;
-import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
-import io.panal.core.codec.Codec;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.TraefikMiddleware;
 import io.panal.core.route.RouteResolver;
 import io.panal.core.setting.LabelError;
-import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 final class RoutePreview implements Subcommand.Action {
@@ -36,7 +30,8 @@ final class RoutePreview implements Subcommand.Action {
             "panal route preview",
             "[OPTIONS]",
             "Show the routes that Traefik's labels would give, also on a swarm of Docker",
-            CommandUsage.TABLE_FORMAT + """
+            CommandUsage.TABLE_FORMAT + TraefikReader.OPTIONS + """
+            -c, --compose-file list   Read these stacks instead of a swarm: FILE or STACK=FILE, one for each stack
             --traefik-entrypoints string   Traefik's public entry points, with commas, instead of those in the settings
             --trusted-proxies list   Networks of the proxies before the swarm, instead of those in the settings
             """,
@@ -54,8 +49,9 @@ final class RoutePreview implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        boolean isOfFiles = arguments.has("compose-file");
         Map<String, String> labels = RouteSettings.changed(
-                session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
+                isOfFiles ? Map.of() : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
         labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
         var settings = new HttpsSettings(labels);
         Optional<String> refusal =
@@ -63,32 +59,35 @@ final class RoutePreview implements Subcommand.Action {
         if (refusal.isPresent()) {
             throw CommandFailure.because(refusal.get());
         }
-        List<ServiceSpec> services = session.engine().list(Operation.SERVICE_LIST).stream()
-                .map(RoutePreview::spec)
-                .sorted(Comparator.comparing(ServiceSpec::name))
-                .toList();
-        RouteResolver resolver = RouteResolver.among(services, settings);
+        ServiceSource source = isOfFiles
+                ? ServiceSource.of(arguments.all("compose-file"), session)
+                : ServiceSource.of(session.engine(), session.endpoint());
+        Optional<TraefikFiles> read = TraefikReader.read(source, arguments, session);
+        if (read.isEmpty() && settings.traefikSecret().isPresent() && !TraefikReader.isDeclined(arguments)) {
+            throw CommandFailure.because(
+                    "the swarm keeps Traefik's files in a secret, which no client can read: see `panal route ls`, or name them with --traefik-file");
+        }
+        TraefikFiles files = read.orElse(TraefikFiles.NONE);
+        List<ServiceSpec> services = source.specs();
+        RouteResolver resolver = RouteResolver.among(services, settings, files);
         Map<String, String> owners = new HashMap<>();
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        services.forEach(spec -> rows.addAll(rows(spec.name(), resolver.resolve(spec, List.of()), owners)));
+        Map<String, List<String>> warnings = new TreeMap<>();
+        for (ServiceSpec spec : services) {
+            RouteClaim claim = resolver.resolve(spec, List.of());
+            rows.addAll(rows(spec.name(), claim, owners));
+            claim.warnings().forEach(text -> warnings.computeIfAbsent(text, _ -> new ArrayList<>()).add(spec.name()));
+        }
+        warnings.forEach((text, names) -> session.err().println("Warning: %s (%s)".formatted(text, String.join(", ", names))));
+        if (!files.knowsEntryPoints()) {
+            session.err().println(TraefikReader.NO_ENTRY_POINTS);
+        }
         String format = arguments.text("format");
         session.out().print(LISTING.render(format, rows));
         if (format.isEmpty() || format.equals("table")) {
             session.out().print(summary(rows, services));
         }
         return 0;
-    }
-
-    /// Only the parts that matter for routes, because another engine may have fields that Panal refuses.
-    private static ServiceSpec spec(JsonObject service) {
-        JsonObject spec = JsonObject.empty();
-        List.of("Name", "Labels", "Networks", "EndpointSpec")
-                .forEach(field -> spec.put(field, service.at("Spec." + field)));
-        spec.make("TaskTemplate")
-                .put("Networks", service.at("Spec.TaskTemplate.Networks"))
-                .make("ContainerSpec")
-                .put("Labels", service.at("Spec.TaskTemplate.ContainerSpec.Labels"));
-        return Codec.JSON.read(Json.compact(spec.map()).getBytes(UTF_8), ServiceSpec.class);
     }
 
     /// @param owners the services so far, by the keys of their routes
@@ -135,14 +134,9 @@ final class RoutePreview implements Subcommand.Action {
         var text = new StringBuilder("\n%d of %d services would get their routes.\n".formatted(all - troubled, all));
         for (ServiceSpec spec : services) {
             if (spec.ports().stream().anyMatch(port -> port.publishedPort() == 80 || port.publishedPort() == 443)) {
-                Set<String> middlewares = TraefikMiddleware.allOf(spec.labels()).keySet();
                 text.append("Service %s must give up the ports 80 and 443 first.\n".formatted(spec.name()));
-                if (!middlewares.isEmpty()) {
-                    text.append("If others use its middlewares (%s), keep it with 0 replicas, or move these labels.\n"
-                            .formatted(Printable.line(String.join(", ", middlewares))));
-                }
             }
         }
-        return text + "Panal cannot see Traefik's own configuration: check it for middlewares on entry points.\n";
+        return text.toString();
     }
 }

@@ -1,5 +1,13 @@
 package io.panal.cli.route;
 
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.core.codec.Release;
+import io.panal.core.model.TraefikFiles;
+import java.util.Optional;
+import java.util.UUID;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -31,7 +39,7 @@ final class RouteSettings implements Subcommand.Action {
             "panal route settings",
             "[OPTIONS]",
             "Show or change the settings of all routes",
-            """
+            TraefikReader.OPTIONS + """
             --accept-terms   Accept the authority's terms, for Let's Encrypt those at letsencrypt.org/repository
             --check-names   Try a name from the leader before ordering its certificate; --check-names=false skips that
             --client-limit string   Connections, and open requests, of one client on a node; "" for 200 to 500, by its memory
@@ -41,11 +49,14 @@ final class RouteSettings implements Subcommand.Action {
             --eab string   Secret with EAB_KID and EAB_HMAC, for an authority that needs an account; "" for none
             --email string   Contact for a new account at the authority
             --proxy-protocol   Expect the PROXY protocol from the trusted proxies; --proxy-protocol=false ends that
-            --traefik-entrypoints string   Traefik's public entry points, with commas; "" for web,websecure,http,https
+            --traefik-entrypoints string   Traefik's public entry points, with commas; "" for those at the ports 80 and 443
+            --traefik-from string   Read Traefik's service at this daemon, such as unix:///var/run/docker.sock
             --traefik-labels   Make routes of Traefik's common labels too; --traefik-labels=false ends that
             --trusted-proxies list   Networks of the CDN, tunnel or load balancer, with commas; "" for none
             """,
             CommandUsage.Arity.NONE);
+
+    private static final String SECRET_PREFIX = "panal-traefik-";
 
     private RouteSettings() {}
 
@@ -60,14 +71,8 @@ final class RouteSettings implements Subcommand.Action {
                 .anyMatch(route -> !route.text("Problem").isEmpty());
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
         Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
-        if (!labels.equals(swarm.strings("Spec.Labels"))) {
-            session.engine()
-                    .post(
-                            RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")),
-                            swarm.tree("Spec")
-                                    .put("Labels", new TreeMap<String, @Nullable Object>(labels))
-                                    .map());
-        }
+        Optional<TraefikFiles> files = traefikFiles(new HttpsSettings(labels), arguments, session);
+        store(swarm, labels, files, session.engine());
         var settings = new HttpsSettings(labels);
         session.out().print("""
                 Directory:         %s
@@ -82,6 +87,7 @@ final class RouteSettings implements Subcommand.Action {
                 Client limit:      %s
                 Traefik's labels:  %s
                 Its entry points:  %s
+                Its files:         %s
                 """.formatted(
                         settings.directory(),
                         word(!settings.directoryCa().isEmpty()),
@@ -94,8 +100,11 @@ final class RouteSettings implements Subcommand.Action {
                         word(settings.expectsProxyProtocol()),
                         settings.clientLimit().map(String::valueOf).orElse("by each node's memory"),
                         word(settings.readsTraefikLabels()),
-                        list(settings.traefikEntryPoints())));
-        if (arguments.isOn("traefik-labels")) {
+                        settings.traefikSecret().isEmpty() || labels.containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key())
+                                ? list(settings.traefikEntryPoints())
+                                : "by its files",
+                        settings.traefikSecret().map("in the secret "::concat).orElse("none")));
+        if (arguments.isOn("traefik-labels") || files.isPresent()) {
             SwarmRoutes.printAddresses(session, _ -> true);
         }
         if (isWaiting
@@ -106,6 +115,85 @@ final class RouteSettings implements Subcommand.Action {
                             "After a failure a name waits for its next attempt. `panal route renew HOST` skips that wait.");
         }
         return 0;
+    }
+
+    /// Files that are stored stay until the user names others, because Traefik may be gone by now.
+    private static Optional<TraefikFiles> traefikFiles(HttpsSettings settings, Arguments arguments, Session session)
+            throws CommandFailure, IOException {
+        boolean isFirst = arguments.isOn("traefik-labels") && settings.traefikSecret().isEmpty();
+        if (!isFirst && Stream.of("traefik-file", "traefik-from", "traefik-service").noneMatch(arguments::has)) {
+            return Optional.empty();
+        }
+        Optional<TraefikFiles> files;
+        if (arguments.has("traefik-from")) {
+            DaemonAddress address = DaemonAddress.parse(arguments.text("traefik-from"), Optional.empty());
+            try (var other = new EngineClient(() -> new HttpConnection(address), "")) {
+                files = TraefikReader.read(ServiceSource.of(other, address), arguments, session);
+            }
+        } else {
+            files = TraefikReader.read(ServiceSource.of(session.engine(), session.endpoint()), arguments, session);
+        }
+        if (files.filter(TraefikFiles::knowsEntryPoints).isEmpty()) {
+            if (files.isPresent() && settings.traefikSecret().isPresent()) {
+                throw CommandFailure.because(
+                        "these files would replace all that is stored, also the guards of entry points: name Traefik's static file too");
+            }
+            session.err().println(TraefikReader.NO_ENTRY_POINTS);
+        }
+        return files;
+    }
+
+    /// The swarm changes from one secret to the next in one step.
+    ///
+    /// @param labels gets the name of the new secret
+    private static void store(JsonObject swarm, Map<String, String> labels, Optional<TraefikFiles> files, EngineClient engine)
+            throws CommandFailure, IOException {
+        var previous = new HttpsSettings(swarm.strings("Spec.Labels"));
+        // A digest in the name would let its readers guess at the content.
+        String secret = SECRET_PREFIX + UUID.randomUUID().toString().substring(0, 8);
+        if (files.isPresent()) {
+            requireRelease(engine);
+            engine.post(Operation.SECRET_CREATE, Map.of("Name", secret, "Data", files.get().secretData()));
+            boolean isOn = new HttpsSettings(labels).readsTraefikLabels();
+            labels.put(Label.HTTPS_TRAEFIK_FILES.key(), secret);
+            switchTraefik(labels, isOn);
+        }
+        if (labels.equals(previous.labels())) {
+            return;
+        }
+        try {
+            engine.post(
+                    RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")),
+                    swarm.tree("Spec").put("Labels", new TreeMap<String, @Nullable Object>(labels)).map());
+        } catch (RefusedException refused) {
+            if (files.isPresent()) {
+                engine.delete(Operation.SECRET_REMOVE, secret);
+            }
+            throw refused;
+        }
+        Optional<String> replaced = previous.traefikSecret().filter(name -> name.startsWith(SECRET_PREFIX) && !labels.containsValue(name));
+        if (replaced.isPresent()) {
+            engine.delete(Operation.SECRET_REMOVE, replaced.get());
+        }
+    }
+
+    /// The manager that answers may itself be too old to refuse.
+    private static void requireRelease(EngineClient engine) throws CommandFailure, IOException {
+        for (JsonObject node : engine.list(Operation.NODE_LIST)) {
+            String release = node.text("Description.Engine.EngineVersion");
+            if (!release.isEmpty() && Release.isOlder(release, TraefikFiles.RELEASE)) {
+                throw CommandFailure.because("Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
+                        .formatted(TraefikFiles.RELEASE, node.text("Description.Hostname"), release));
+            }
+        }
+    }
+
+    /// Writes the label only where it is needed: see [HttpsSettings#readsTraefikLabels].
+    private static void switchTraefik(Map<String, String> labels, boolean isOn) {
+        labels.remove(Label.HTTPS_TRAEFIK_LABELS.key());
+        if (new HttpsSettings(labels).readsTraefikLabels() != isOn) {
+            labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), Boolean.toString(isOn));
+        }
     }
 
     /// The swarm's labels with the options among the arguments.
@@ -157,8 +245,11 @@ final class RouteSettings implements Subcommand.Action {
         if (arguments.has("check-names")) {
             set.accept(Label.HTTPS_CHECK_NAMES.key(), arguments.isOn("check-names") ? "" : "false");
         }
+        if (TraefikReader.isDeclined(arguments)) {
+            labels.remove(Label.HTTPS_TRAEFIK_FILES.key());
+        }
         if (arguments.has("traefik-labels")) {
-            set.accept(Label.HTTPS_TRAEFIK_LABELS.key(), arguments.isOn("traefik-labels") ? "true" : "");
+            switchTraefik(labels, arguments.isOn("traefik-labels"));
         }
         return labels;
     }

@@ -1,5 +1,8 @@
 package io.panal.cli.stack;
 
+import io.panal.client.session.CommandFailure;
+import io.panal.cli.command.Session;
+import io.panal.compose.tree.Mapping;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.volume.StackBackups;
 import java.util.List;
@@ -50,5 +53,10 @@ public final class StackCommands {
                     case "services" -> StackServices.command();
                     default -> null;
                 });
+    }
+
+    /// A compose file in its long form, for the commands of other groups.
+    public static Mapping project(String file, Optional<String> stack, Session session) throws CommandFailure {
+        return StackFile.read(file, stack, session).project();
     }
 }

@@ -53,6 +53,19 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         };
     }
 
+    /// One file as it is, with the services of all profiles.
+    static ReadResult.Read read(String file, Optional<String> stack, Session session) throws CommandFailure {
+        String directory = Path.of("").toAbsolutePath().toString();
+        var request = new Request(directory, List.of(file), List.of(), List.of("*"), stack, new TreeMap<>(session.environment()));
+        return switch (Projects.read(request, new DiskFiles(session.in()))) {
+            case ReadResult.Read read -> {
+                warn(session, read.remarks());
+                yield read;
+            }
+            case ReadResult.Refused(List<Problem> problems) -> throw refused(problems);
+        };
+    }
+
     /// The objects that the stack needs.
     ///
     /// @param engine empty to plan without a swarm

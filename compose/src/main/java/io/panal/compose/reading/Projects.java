@@ -29,6 +29,18 @@ public final class Projects {
         this.texts = new Texts(files, findings);
     }
 
+    /// The first document of a YAML file that is no compose file.
+    ///
+    /// @throws IllegalArgumentException with the first problem and its position
+    public static Mapping yaml(String file, String text) {
+        var findings = new Findings();
+        List<Document> documents = YamlDocuments.of(file, text, findings);
+        if (findings.hasProblems()) {
+            throw new IllegalArgumentException(findings.problems().getFirst().toString());
+        }
+        return documents.isEmpty() ? Mapping.empty(new Place(file, 1, 1)) : documents.getFirst().tree();
+    }
+
     /// Reads and merges all files of a project, replaces its variables, and converts each key to its long form.
     ///
     /// The result does not contain services whose profiles are not selected.

@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.codec.Release;
 import io.panal.core.manager.addresses.AddressCandidates;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.dispatcher.Dispatcher;
@@ -59,6 +60,7 @@ final class Changed {
                     before.find(kind, id).ifPresent(previous -> {
                         collector.add(previous, before);
                         collector.everyNode |= previous instanceof Node;
+                        collector.everyRoute |= previous instanceof Node node && !node.release().equals(Release.CURRENT);
                         if (previous instanceof Volume volume) {
                             cameOrWent.add(volume);
                         }
@@ -138,6 +140,7 @@ final class Changed {
                 case Cluster _ -> {
                     everyNode = true;
                     everyRoute = true;
+                    Routes.authServicesOfFiles(view).forEach(auth -> inIngress(auth, view));
                 }
                 case Certificate _, Issuer _ -> everyNode = true;
                 // A new secret of a stack may take the place of the one that a label has meant so far.
@@ -190,6 +193,8 @@ final class Changed {
         /// All nodes must learn when a node's addresses change or it stops being a manager.
         void compare(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node one && next instanceof Node other) {
+                // Some rules wait for the last node's upgrade.
+                everyRoute |= !one.release().equals(other.release());
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
                         || !one.senderAddresses().equals(other.senderAddresses())
                         || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));

@@ -57,8 +57,19 @@ public record HttpsSettings(Map<String, String> labels) {
         return settings().find(Label.HTTPS_EMAIL).orElse("");
     }
 
+    /// The secret alone switches them on, so that a leader of release 0.2.0, which would miss the guards in it,
+    /// serves none of them.
     public boolean readsTraefikLabels() {
-        return settings().value(Label.HTTPS_TRAEFIK_LABELS);
+        return settings().find(Label.HTTPS_TRAEFIK_LABELS).orElse(traefikSecret().isPresent());
+    }
+
+    public Optional<String> traefikSecret() {
+        return settings().find(Label.HTTPS_TRAEFIK_FILES);
+    }
+
+    /// Empty if the secret has something else.
+    public Optional<TraefikFiles> traefikFiles(Secret secret) {
+        return Labels.of(labels, LabelPlace.SWARM).traefikFiles(secret.spec().data());
     }
 
     public boolean checksNames() {
@@ -92,7 +103,8 @@ public record HttpsSettings(Map<String, String> labels) {
 
     /// The names of all secrets in the settings.
     public List<String> secrets() {
-        return Stream.concat(eabSecret().stream(), dnsSecrets().values().stream())
+        return Stream.of(eabSecret().stream(), traefikSecret().stream(), dnsSecrets().values().stream())
+                .flatMap(names -> names)
                 .toList();
     }
 

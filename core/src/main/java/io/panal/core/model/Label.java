@@ -241,6 +241,9 @@ public interface Label {
     /// Whether Traefik's labels give routes too.
     Setting<Boolean> HTTPS_TRAEFIK_LABELS =
             label("https.traefik-labels", BOOLEAN, ADMIN, SWARM).orElse("false");
+    /// Names the secret with what `panal route settings` has read of Traefik's configuration. With it, Traefik's
+    /// labels give routes unless they are switched off.
+    Setting<String> HTTPS_TRAEFIK_FILES = label("https.traefik-files", SECRET_NAME, ADMIN, SWARM);
     /// Traefik's entry points that everybody may use. Another may be a port of a private network.
     Setting<List<String>> HTTPS_TRAEFIK_ENTRYPOINTS = label(
                     "https.traefik-entrypoints", TEXT.map(ValueType::split), ADMIN, SWARM)

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import java.util.Optional;
 import io.panal.core.setting.LabelPlace;
 import java.util.AbstractMap;
 import java.util.Collections;
@@ -18,6 +19,11 @@ final class Labels extends AbstractMap<String, String> {
     /// Parsed at the first use. Two threads may both do that: the results are equal, and their fields are final.
     private @Nullable Settings settings;
 
+    /// Likewise for the secret that the swarm's labels name: each route needs it.
+    private @Nullable ParsedSecret traefik;
+
+    private record ParsedSecret(String data, Optional<TraefikFiles> files) {}
+
     private Labels(Map<String, String> texts, LabelPlace place) {
         this.texts = sorted(texts);
         this.place = place;
@@ -30,6 +36,15 @@ final class Labels extends AbstractMap<String, String> {
     /// For maps without settings.
     static Map<String, String> sorted(Map<String, String> texts) {
         return texts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(texts));
+    }
+
+    Optional<TraefikFiles> traefikFiles(String data) {
+        ParsedSecret parsed = traefik;
+        if (parsed == null || !parsed.data().equals(data)) {
+            parsed = new ParsedSecret(data, TraefikFiles.parse(data));
+            traefik = parsed;
+        }
+        return parsed.files();
     }
 
     Settings settings() {

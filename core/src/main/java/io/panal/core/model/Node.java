@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.codec.Release;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
@@ -433,5 +434,10 @@ public record Node(
         public static State of(String word) {
             return valueOf(word.toUpperCase(Locale.ROOT));
         }
+    }
+
+    /// The release of Panal that it runs; this one until it has said so.
+    public String release() {
+        return description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
     }
 }

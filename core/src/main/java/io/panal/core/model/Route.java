@@ -177,6 +177,8 @@ public record Route(
                     case RouteRule.ForwardAuth _ -> "auth";
                     case RouteRule.StripPrefix _ -> "strip-prefix";
                     case RouteRule.RequestHeader _, RouteRule.ResponseHeader _ -> "headers";
+                    case RouteRule.AddPrefix _ -> "add-prefix";
+                    case RouteRule.Cors _ -> "cors";
                     case RouteRule.Compress _ -> "compress";
                 })
                 .distinct()

@@ -1,5 +1,8 @@
 package io.panal.core.model;
 
+import java.util.Locale;
+import io.panal.core.text.Booleans;
+import io.panal.core.setting.ValueType;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -10,41 +13,68 @@ import java.util.stream.Stream;
 /// @param problem why there are no routes, or why they refuse everybody; empty if all is well
 /// @param routers the routers of Traefik whose rule can be read. With a problem, the ports of their routes mean
 ///     nothing
-public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
+/// @param warnings what Traefik does and Panal does not; none of it keeps a client out
+public record RouteClaim(
+        List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers, List<String> warnings) {
     public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 
+    /// One of the warnings. It matters only with several tasks.
+    public static final String NOT_STICKY = "sticky sessions have no effect: run one task, or let the tasks share their sessions";
+
+    /// @param vagueHosts for each part of the rule that gives no route, the words that a host needs to match it
     /// @param priority the highest wins in Traefik
     /// @param needsGuard whether labels of Traefik 1 protect it
     public record Router(
             List<Route> routes,
+            List<List<String>> vagueHosts,
             long priority,
             List<String> entryPoints,
             List<String> middlewares,
-            boolean needsGuard) {}
+            boolean hasTls,
+            String tlsOptions,
+            boolean needsGuard) {
+        /// @param options the options, by their names in lower case
+        /// @throws NumberFormatException for a priority that is no number
+        public static Router of(Map<String, String> options, int port, boolean needsGuard) {
+            String text = options.getOrDefault("rule", "");
+            var rule = new TraefikRule(text, port);
+            long priority = Long.parseLong(options.getOrDefault("priority", "0"));
+            return new Router(
+                    rule.routes(),
+                    rule.vagueHosts(),
+                    priority == 0 ? text.length() : priority,
+                    ValueType.split(options.getOrDefault("entrypoints", "").toLowerCase(Locale.ROOT)),
+                    TraefikMiddleware.names(options.getOrDefault("middlewares", "")),
+                    Booleans.isTrue(options.getOrDefault("tls", ""))
+                            || options.keySet().stream().anyMatch(name -> name.startsWith("tls.")),
+                    options.getOrDefault("tls.options", ""),
+                    needsGuard);
+        }
+
+        /// Whether it may get requests for a host beside those of its routes.
+        public boolean mayMatch(String host) {
+            return vagueHosts.stream().anyMatch(words -> words.stream().allMatch(host::contains));
+        }
+    }
 
     public RouteClaim {
         routes = List.copyOf(routes);
         routers = List.copyOf(routers);
+        warnings = List.copyOf(warnings);
+    }
+
+    /// A claim without warnings.
+    public RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Router> routers) {
+        this(routes, isOfTraefik, problem, routers, List.of());
     }
 
     public RouteClaim refused(String reason) {
         return new RouteClaim(List.of(), isOfTraefik, reason, routers);
     }
 
-    /// What counts of it in a swarm with these settings.
+    /// Nothing, if a swarm with these settings does not read its labels.
     public RouteClaim under(HttpsSettings settings) {
-        if (isOfTraefik && !settings.readsTraefikLabels()) {
-            return NONE;
-        }
-        return routers.stream()
-                .flatMap(router -> router.entryPoints().stream())
-                .filter(name ->
-                        problem.isEmpty() && !settings.traefikEntryPoints().contains(name))
-                .findFirst()
-                .map(name -> refused(
-                        "the entry point %s may be private: if everybody may use it, name it with --traefik-entrypoints"
-                                .formatted(Route.quoted(name))))
-                .orElse(this);
+        return isOfTraefik && !settings.readsTraefikLabels() ? NONE : this;
     }
 
     public List<String> hosts() {
@@ -53,17 +83,10 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
 
     /// The auth services in a service's labels, also those of middlewares that only other services use.
     public static List<RouteRule.ForwardAuth> authServices(Map<String, String> labels, boolean readsTraefik) {
-        Stream<String> ofTraefik = readsTraefik
+        Stream<RouteRule.ForwardAuth> parsed = readsTraefik
                 ? TraefikMiddleware.allOf(labels).values().stream()
-                        .flatMap(middleware -> middleware.authAddress().stream())
+                        .flatMap(middleware -> middleware.authService().stream())
                 : Stream.empty();
-        Stream<RouteRule.ForwardAuth> parsed = ofTraefik.flatMap(address -> {
-            try {
-                return Stream.of(RouteRule.ForwardAuth.parse(address, List.of()));
-            } catch (IllegalArgumentException shownAtItsRoutes) {
-                return Stream.empty();
-            }
-        });
         return Stream.concat(Settings.ofService(labels).find(Label.HTTPS_AUTH).stream(), parsed)
                 .toList();
     }

@@ -10,8 +10,10 @@ public enum RouteLink {
     ASKS,
     /// Its name, and its aliases in networks.
     IS_CALLED,
-    /// The [Route#keys] of its routers of Traefik.
+    /// The [Route#keys] of its routers of Traefik, and [#ANY_HOST] if these may cover more.
     COVERS;
+
+    public static final String ANY_HOST = "?";
 
     public Stream<String> namesOf(ServiceSpec spec) {
         return switch (this) {
@@ -23,8 +25,9 @@ public enum RouteLink {
                         spec.desiredNetworks().stream().flatMap(target -> target.aliases().stream()));
             case COVERS ->
                 spec.routeClaim().routers().stream()
-                        .flatMap(router -> router.routes().stream())
-                        .flatMap(route -> route.keys().stream());
+                        .flatMap(router -> Stream.concat(
+                                router.routes().stream().flatMap(route -> route.keys().stream()),
+                                router.vagueHosts().isEmpty() ? Stream.empty() : Stream.of(ANY_HOST)));
         };
     }
 }

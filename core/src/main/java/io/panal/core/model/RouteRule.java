@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
 import java.util.List;
@@ -157,6 +158,27 @@ public sealed interface RouteRule {
         public ResponseHeader {
             requireHeader(name);
             requireText(value);
+        }
+    }
+
+    /// Puts this before the path.
+    @Since("0.3.0")
+    record AddPrefix(String prefix) implements RouteRule {
+        public AddPrefix {
+            require(prefix.matches("/[\\w./~-]{0,200}"), prefix, "path");
+        }
+    }
+
+    /// Answers a browser's preflight itself, and lets pages of these origins read the other answers.
+    ///
+    /// @param origins the origins; `*` stands for all
+    /// @param methods the value of its header, as are `headers` and `exposed`; empty for none
+    @Since("0.3.0")
+    record Cors(List<String> origins, String methods, String headers, String exposed, boolean allowsCredentials, int maxAgeSeconds)
+            implements RouteRule {
+        public Cors {
+            origins = List.copyOf(origins);
+            requireText(origins + methods + headers + exposed);
         }
     }
 

@@ -33,7 +33,7 @@ final class TraefikLabels {
               | http\\.middlewares\\. .*
               | http\\.routers\\.[^.]+\\.
                   ( rule | service | entrypoints | middlewares | rulesyntax | observability\\.\\w+
-                  | tls | tls\\.certresolver | tls\\.domains\\[\\d+]\\.(main|sans) ) = .*
+                  | tls | tls\\.(certresolver|options) | tls\\.domains\\[\\d+]\\.(main|sans) ) = .*
               | http\\.routers\\.[^.]+\\.priority = -?\\d{1,18}
               | http\\.services\\.[^.]+\\.loadbalancer\\.
                   ( server\\.port = \\d{1,5} | server\\.scheme = http | passhostheader = (true|t|1)
@@ -43,6 +43,14 @@ final class TraefikLabels {
     private static final Pattern OF_TRAEFIK_1 = Pattern.compile(
             "traefik\\.(?!(http|tcp|udp)\\.)([^.]+\\.)?(port|protocol|weight|domain|backend|frontend|redirectorservice)(\\..*)?");
 
+    /// Traefik reads them only in its constraints.
+    private static final Pattern MARKER = Pattern.compile("(?s)traefik\\.(?!http|tcp|udp|tls|docker|swarm|enable).*");
+
+    private static final Pattern HEALTH_CHECK =
+            Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.healthcheck\\..+");
+    private static final Pattern STICKY =
+            Pattern.compile("traefik\\.http\\.services\\.[^.]+\\.loadbalancer\\.sticky(\\..+)?");
+    private static final Pattern NOT_HTTP = Pattern.compile("traefik\\.(tcp|udp)\\..+");
     private static final Pattern ROUTER = Pattern.compile("(?i)traefik\\.http\\.routers\\.([^.]+)\\.(.+)");
     private static final Pattern PORT =
             Pattern.compile("traefik\\.http\\.services\\.([^.]+)\\.loadbalancer\\.server\\.port");
@@ -53,6 +61,7 @@ final class TraefikLabels {
     private final Map<String, Map<String, String>> routers = new TreeMap<>();
     private final Map<String, Integer> ports = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final Set<String> warnings = new TreeSet<>();
     private boolean hasGuardOfTraefik1;
 
     private TraefikLabels() {}
@@ -73,13 +82,35 @@ final class TraefikLabels {
         return isOff ? RouteClaim.NONE : new TraefikLabels().read(labels);
     }
 
+    /// The refusal for a label that may choose a Traefik for a private network.
+    static Optional<String> marker(Map<String, String> labels) {
+        return labels.entrySet().stream()
+                .filter(label -> {
+                    String name = label.getKey().toLowerCase(Locale.ROOT);
+                    return MARKER.matcher(name).matches()
+                            && !OF_TRAEFIK_1.matcher(name).matches()
+                            && !isHarmless(name, label.getValue().strip());
+                })
+                .findFirst()
+                .map(label -> notUnderstood(label.getKey(), label.getValue()));
+    }
+
+    private static boolean isHarmless(String name, String value) {
+        return !name.contains("=")
+                && HARMLESS.matcher(name + "=" + value.toLowerCase(Locale.ROOT)).matches();
+    }
+
+    private static String notUnderstood(String name, String value) {
+        // Other values may be the hashes of passwords.
+        String shown = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
+        return "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
+                .formatted(Route.quoted(name + "=" + shown), Label.HTTPS);
+    }
+
     private RouteClaim read(Map<String, String> labels) {
-        if (!isEnabled(labels)) {
-            problems.add("the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
-        }
         new TreeMap<>(labels).forEach((name, value) -> add(name, value.strip()));
         boolean hasDashboard = routers.values()
-                .removeIf(router -> router.getOrDefault("service", "").matches("(api|dashboard)@internal"));
+                .removeIf(router -> router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal"));
 
         if (routers.size() > ROUTERS_MAX) {
             return new RouteClaim(List.of(), true, "it has more than %d routers".formatted(ROUTERS_MAX), List.of());
@@ -102,7 +133,7 @@ final class TraefikLabels {
         } catch (IllegalArgumentException twice) {
             problems.add(String.valueOf(twice.getMessage()));
         }
-        var claim = new RouteClaim(routes, true, "", read);
+        var claim = new RouteClaim(routes, true, "", read, List.copyOf(warnings));
         return problems.isEmpty() ? claim : claim.refused(problems.getFirst());
     }
 
@@ -112,15 +143,14 @@ final class TraefikLabels {
         Matcher port = PORT.matcher(name);
         if (OF_TRAEFIK_1.matcher(name).matches()) {
             hasGuardOfTraefik1 |= name.contains("frontend.auth") || name.contains("frontend.whitelist");
-        } else if (name.startsWith("traefik.")
-                && (name.contains("=")
-                        || !HARMLESS.matcher(name + "=" + value.toLowerCase(Locale.ROOT))
-                                .matches())) {
-            // Other values may be the hashes of passwords.
-            String shown = name.contains("constraint") || name.contains(".loadbalancer.") ? value : "...";
-            problems.add(
-                    "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
-                            .formatted(Route.quoted(written + "=" + shown), Label.HTTPS));
+        } else if (HEALTH_CHECK.matcher(name).matches()) {
+            warnings.add("Traefik's health check has no effect: Panal follows the service's own healthcheck");
+        } else if (STICKY.matcher(name).matches()) {
+            warnings.add(RouteClaim.NOT_STICKY);
+        } else if (NOT_HTTP.matcher(name).matches()) {
+            warnings.add("Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
+        } else if (name.startsWith("traefik.") && !MARKER.matcher(name).matches() && !isHarmless(name, value)) {
+            problems.add(notUnderstood(written, value));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));
         } else if (router.matches()) {
@@ -149,7 +179,7 @@ final class TraefikLabels {
     private static boolean hasTls(Map<String, String> router) {
         return !PLAIN_ENTRY_POINTS.containsAll(entryPoints(router))
                 || Booleans.isTrue(router.getOrDefault("tls", ""))
-                || router.containsKey("tls.certresolver");
+                || router.keySet().stream().anyMatch(option -> option.startsWith("tls."));
     }
 
     /// A router without entry points is on all of them, and these may bring TLS.
@@ -168,21 +198,15 @@ final class TraefikLabels {
 
     private RouteClaim.Router router(String name, Map<String, String> options) {
         String text = options.getOrDefault("rule", "");
-        var rule = new TraefikRule(text, port(options));
+        int port = port(options);
         if (text.isEmpty()) {
             problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoted(name)));
-        } else if (!rule.isUnderstood()) {
+        } else if (!new TraefikRule(text, port).isUnderstood()) {
             problems.add(
                     "Panal does not understand the rule %s: it needs Host(`NAME.DOMAIN`), and knows Path, PathPrefix, && and ||"
                             .formatted(Route.quoted(text)));
         }
-        long priority = Long.parseLong(options.getOrDefault("priority", "0"));
-        return new RouteClaim.Router(
-                rule.routes(),
-                priority == 0 ? text.length() : priority,
-                entryPoints(options),
-                TraefikMiddleware.names(options.getOrDefault("middlewares", "")),
-                hasGuardOfTraefik1);
+        return RouteClaim.Router.of(options, port, hasGuardOfTraefik1);
     }
 
     private int port(Map<String, String> router) {

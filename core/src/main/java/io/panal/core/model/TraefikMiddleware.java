@@ -1,5 +1,7 @@
 package io.panal.core.model;
 
+import java.util.stream.Stream;
+import io.panal.core.text.Printable;
 import io.panal.core.setting.ValueType;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Durations;
@@ -16,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A middleware in a service's labels. Its options and their defaults are those of Traefik 3.7's reference.
+/// A middleware in labels or in a file. Its options and their defaults are those of Traefik 3.7's reference.
 ///
 /// @param options the options, by their names in lower case, such as `basicauth.users`
 public record TraefikMiddleware(Map<String, String> options) {
@@ -25,17 +27,33 @@ public record TraefikMiddleware(Map<String, String> options) {
     private static final Pattern UNDERSTOOD = Pattern.compile("""
             (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
                    | basicauth\\.(users|realm|removeheader|headerfield)
-                   | forwardauth\\.(address|trustforwardheader|authresponseheaders|maxresponsebodysize)
+                   | forwardauth\\.( address | trustforwardheader | authresponseheaders | max(response)?bodysize
+                                  | tls\\.insecureskipverify | addauthcookiestoresponse | preservelocationheader )
+                   | addprefix\\.prefix | retry\\.(attempts|initialinterval) | circuitbreaker\\.\\w+
+                   | errors\\.(status|service|query) | contenttype(\\.autodetect)?
+                   | buffering\\.(mem(request|response)bodybytes|retryexpression)
                    | stripprefix\\.(prefixes|forceslash) | redirectregex\\.(regex|replacement|permanent)
-                   | redirectscheme\\.permanent | compress\\.(excludedcontenttypes|minresponsebodybytes|encodings)
+                   | redirectscheme\\.permanent | compress\\.((ex|in)cludedcontenttypes|minresponsebodybytes|encodings|defaultencoding)
                    | headers\\.( custom(request|response)headers\\.[^=]+ | sts(seconds|includesubdomains|preload)
                               | forcestsheader | framedeny | customframeoptionsvalue | contenttypenosniff
                               | browserxssfilter | custombrowserxssvalue | contentsecuritypolicy(reportonly)?
-                              | (referrer|permissions|feature)policy | hostsproxyheaders
-                              | ssl(redirect|temporaryredirect|host|proxyheaders\\.[^=]+) )
+                              | (referrer|permissions|feature)policy | hostsproxyheaders | allowedhosts | addvaryheader
+                              | accesscontrol(allow(credentials|headers|methods|originlist)|exposeheaders|maxage)
+                              | ssl(redirect|temporaryredirect|(force)?host|proxyheaders\\.[^=]+) )
                    ) = .*
-            | redirectscheme\\.( scheme=https | port=443 ) | compress=true
-            | ( ip(allow|white)list | ratelimit\\.sourcecriterion )\\.ipstrategy\\.depth=1""");
+            | redirectscheme\\.( scheme=https | port=443 ) | compress=true | headers\\.isdevelopment=false
+            | buffering\\.max(request|response)bodybytes=0
+            | ( ip(allow|white)list | ratelimit\\.sourcecriterion )\\.ipstrategy\\.depth=[01]""");
+    /// Types that keep nobody out, and what happens without them.
+    private static final Map<String, String> WITHOUT_EFFECT = Map.of(
+            "retry", "Panal tries another task only if it gets no connection",
+            "circuitbreaker", "a service that fails still gets its requests",
+            "buffering", "requests and answers are streamed",
+            "contenttype", "answers keep the type that the application gives them",
+            "errors", "clients see the application's own error pages");
+
+    private static final String ADDRESS = "forwardauth.address";
+    private static final String USERS_FILE = "basicauth.usersfile";
     /// Each is the name of an option too, without its hyphens.
     private static final List<String> POLICIES = List.of(
             "Content-Security-Policy",
@@ -63,7 +81,8 @@ public record TraefikMiddleware(Map<String, String> options) {
         return all;
     }
 
-    static List<String> names(String list) {
+    /// The names in a list of middlewares.
+    public static List<String> names(String list) {
         return ValueType.split(list.toLowerCase(Locale.ROOT)).stream()
                 .map(TraefikLabels::local)
                 .toList();
@@ -74,20 +93,68 @@ public record TraefikMiddleware(Map<String, String> options) {
         return names(text("chain.middlewares"));
     }
 
-    Optional<String> authAddress() {
-        return Optional.ofNullable(options.get("forwardauth.address"));
+    /// Empty also for an address that is not understood.
+    public Optional<RouteRule.ForwardAuth> authService() {
+        try {
+            return options.containsKey(ADDRESS) ? Optional.of(auth(List.of())) : Optional.empty();
+        } catch (IllegalArgumentException shownAtItsRoutes) {
+            return Optional.empty();
+        }
+    }
+
+    public TraefikMiddleware withAuthService(RouteRule.ForwardAuth auth) {
+        Map<String, String> next = new TreeMap<>(options);
+        next.put(ADDRESS, "http://%s:%d%s".formatted(auth.service(), auth.port(), auth.path()));
+        return new TraefikMiddleware(next);
+    }
+
+    public Optional<String> usersFile() {
+        return Optional.ofNullable(options.get(USERS_FILE));
+    }
+
+    /// Has the users of its file in place of the path, if [TraefikFiles#users] has them.
+    public TraefikMiddleware withUsers(Map<String, String> files) {
+        Optional<String> users = usersFile().map(files::get);
+        if (users.isEmpty()) {
+            return this;
+        }
+        // In Traefik the last line of a user counts, and the file comes first.
+        Map<String, String> lines = new TreeMap<>();
+        Stream.of(users.get(), text("basicauth.users"))
+                .flatMap(list -> ValueType.split(list).stream())
+                .forEach(line -> lines.put(line.split(":", 2)[0], line));
+        Map<String, String> next = new TreeMap<>(options);
+        next.remove(USERS_FILE);
+        next.put("basicauth.users", String.join(",", lines.values()));
+        return new TraefikMiddleware(next);
+    }
+
+    /// Present if Panal passes over it.
+    public Optional<String> warning() {
+        return options.keySet().stream()
+                .findFirst()
+                .map(name -> WITHOUT_EFFECT.get(name.split("\\.", 2)[0]))
+                .map("it has no effect: "::concat);
     }
 
     /// What it does to the requests for one host.
     ///
     /// @throws IllegalArgumentException with a message for the user
     public List<RouteRule> rules(String host, HttpsSettings settings) {
+        if (usersFile().isPresent()) {
+            throw new IllegalArgumentException(
+                    "Panal has not read the file in its option \"%s\": name a copy with --traefik-file %s=COPY"
+                            .formatted(USERS_FILE, Printable.line(text(USERS_FILE), 100)));
+        }
+        if (options.isEmpty()) {
+            throw new IllegalArgumentException("it is empty, or Traefik's files define it twice");
+        }
         NavigableSet<String> types = new TreeSet<>();
         options.forEach((name, value) -> {
             if (!UNDERSTOOD.matcher(name + "=" + value).matches() || name.contains("=")) {
                 throw new IllegalArgumentException("Panal does not understand its option " + Route.quoted(name));
             }
-            if (name.endsWith(".depth") && settings.trustedProxies().isEmpty()) {
+            if (name.endsWith(".depth") && value.equals("1") && settings.trustedProxies().isEmpty()) {
                 throw new IllegalArgumentException("it expects a proxy before it: name that with --trusted-proxies");
             }
             types.add(name.split("\\.", -1)[0]);
@@ -100,16 +167,28 @@ public record TraefikMiddleware(Map<String, String> options) {
                 List.of(new RouteRule.Allow(ValueType.split(text(types.first() + ".sourcerange"))));
             case "ratelimit" -> rateLimit();
             case "basicauth" -> passwords();
-            case "forwardauth" ->
-                List.of(RouteRule.ForwardAuth.parse(
-                        text("forwardauth.address"), ValueType.split(text("forwardauth.authresponseheaders"))));
+            case "forwardauth" -> List.of(auth(list("forwardauth.authresponseheaders")));
+            case "addprefix" -> List.of(new RouteRule.AddPrefix(text("addprefix.prefix")));
+            case "errors" -> errorPages();
             case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(text("stripprefix.prefixes"))));
             case "redirectregex" -> redirect(host);
-            case "headers" -> headers();
+            case "headers" -> headers(host);
             case "compress" -> List.of(new RouteRule.Compress());
-            case "chain", "redirectscheme" -> List.of();
+            case "chain", "redirectscheme", "retry", "circuitbreaker", "buffering", "contenttype" -> List.of();
             default -> throw new IllegalStateException("no rules for " + types);
         };
+    }
+
+    private RouteRule.ForwardAuth auth(List<String> headers) {
+        return RouteRule.ForwardAuth.parse(text(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
+    }
+
+    /// A page in place of a success hides the application, and one for 401 alone lets users sign in.
+    private List<RouteRule> errorPages() {
+        if (!list("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
+            throw new IllegalArgumentException("Panal has no error pages, and this one may hide a page or sign users in");
+        }
+        return List.of();
     }
 
     private List<RouteRule> rateLimit() {
@@ -152,11 +231,25 @@ public record TraefikMiddleware(Map<String, String> options) {
         throw new IllegalArgumentException("Panal understands only redirects from one host to another");
     }
 
-    private List<RouteRule> headers() {
+    private List<RouteRule> headers(String host) {
+        List<String> allowed = list("headers.allowedhosts");
+        if ((!allowed.isEmpty() && !allowed.contains(host))
+                || (isOn("headers.sslforcehost") && !List.of("", host).contains(text("headers.sslhost")))) {
+            throw new IllegalArgumentException("it does not allow the host " + host);
+        }
         List<RouteRule> rules = new ArrayList<>();
+        if (options.keySet().stream().anyMatch(name -> name.startsWith("headers.accesscontrol"))) {
+            rules.add(new RouteRule.Cors(
+                    list("headers.accesscontrolalloworiginlist"),
+                    String.join(",", list("headers.accesscontrolallowmethods")),
+                    String.join(",", list("headers.accesscontrolallowheaders")),
+                    String.join(",", list("headers.accesscontrolexposeheaders")),
+                    isOn("headers.accesscontrolallowcredentials"),
+                    number("headers.accesscontrolmaxage")));
+        }
         BiConsumer<String, String> respond = (name, value) -> {
             if (!value.isEmpty()) {
-                rules.add(new RouteRule.ResponseHeader(name, value));
+                rules.add(new RouteRule.ResponseHeader(name, value.replace('\n', ' ')));
             }
         };
         POLICIES.forEach(name ->
@@ -186,6 +279,10 @@ public record TraefikMiddleware(Map<String, String> options) {
 
     private String ifOn(String option, String value) {
         return isOn("headers." + option) ? value : "";
+    }
+
+    private List<String> list(String option) {
+        return ValueType.split(text(option));
     }
 
     private String text(String option) {

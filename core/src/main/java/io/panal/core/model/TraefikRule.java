@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import java.util.stream.Stream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
 /// A matcher that Panal does not know counts as true, so the routes still say what the rule may cover.
 final class TraefikRule {
     private static final Pattern TOKEN = Pattern.compile("`[^`]*+`|\"[^\"\\\\]*+\"|\\w++|&&|\\|\\||\\S");
+    private static final int EXPRESSION_CHARACTERS_MAX = 500;
     private static final int DEPTH_MAX = 20;
     private static final int MATCHES_MAX = 200;
 
@@ -22,6 +24,7 @@ final class TraefikRule {
 
     private final Deque<String> tokens = new ArrayDeque<>();
     private final List<Route> routes = new ArrayList<>();
+    private final List<List<String>> vagueHosts = new ArrayList<>();
     private boolean isUnderstood = true;
 
     TraefikRule(String text, int port) {
@@ -31,6 +34,10 @@ final class TraefikRule {
                 routes.add(Route.written(match.host(), match.path(), port));
             } catch (IllegalArgumentException _) {
                 isUnderstood = false;
+                // No route has a name without a domain.
+                if (!text.isEmpty() && !match.host().matches("(?!localhost$)[\\w-]+")) {
+                    vagueHosts.add(words(match.host()));
+                }
             }
         }
         isUnderstood &= tokens.isEmpty() && !routes.isEmpty();
@@ -38,6 +45,26 @@ final class TraefikRule {
 
     List<Route> routes() {
         return List.copyOf(routes);
+    }
+
+    /// See [RouteClaim.Router].
+    List<List<String>> vagueHosts() {
+        return List.copyOf(vagueHosts);
+    }
+
+    /// Words that each match of an expression contains: those before its first bracket and after its last one.
+    private static List<String> words(String expression) {
+        if (expression.length() > EXPRESSION_CHARACTERS_MAX || expression.matches("(?s).*\\\\[xpPQ0-9].*")) {
+            return List.of();
+        }
+        String plain = expression.replaceAll("\\\\.", " ");
+        if (plain.replaceAll("\\([^()]*\\)", "").contains("|")) {
+            return List.of();
+        }
+        String required = plain.replaceAll("\\w?[(\\[{].*[)\\]}]|\\w[?*]", " ");
+        return Stream.of(required.toLowerCase(Locale.ROOT).split("[^a-z0-9]+"))
+                .filter(word -> !word.isEmpty())
+                .toList();
     }
 
     /// Whether the routes cover exactly what the rule does.
@@ -70,7 +97,7 @@ final class TraefikRule {
 
     private String only(String one, String other) {
         isUnderstood &= one.isEmpty() || other.isEmpty();
-        return one.isEmpty() ? other : one;
+        return one.isEmpty() || (one.startsWith("^") && !other.isEmpty()) ? other : one;
     }
 
     private List<Match> term(int depth) {
@@ -93,6 +120,12 @@ final class TraefikRule {
                 hasMore = take(",")) {
             String quoted = tokens.remove();
             String value = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
+            if (name.equalsIgnoreCase("hostregexp") || (name.equalsIgnoreCase("host") && value.contains("*"))) {
+                isUnderstood = false;
+                // With this character it is no host name.
+                matches.add(new Match("^" + value, ""));
+                continue;
+            }
             matches.addAll(
                     switch (value.isEmpty() || value.contains("*") ? "" : name.toLowerCase(Locale.ROOT)) {
                         case "host" -> List.of(new Match(value, ""));

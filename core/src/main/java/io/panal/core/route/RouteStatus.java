@@ -70,7 +70,9 @@ public record RouteStatus(
                                 .orElseGet(() -> Certificate.requested(route.host())),
                         Objects.requireNonNull(hosts.get(route.host())));
                 RouteStatus status = of(route, service, ready, job);
+                boolean lacksStickiness = status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);
                 all.add(closedByAuth(route, claim, view)
+                        .or(() -> lacksStickiness ? Optional.of(claim.problem()) : Optional.empty())
                         .map(status::withProblem)
                         .orElse(status));
             }
@@ -89,7 +91,7 @@ public record RouteStatus(
                         .filter(auth -> ready(auth, view) > 0 || RoutedTasks.isReplacing(auth, view))
                         .isEmpty())
                 .findFirst()
-                .map(name -> claim.problem().isEmpty()
+                .map(name -> view.serviceNamed(name).isPresent()
                         ? "clients get 503, because the auth service %s has no ready task".formatted(name)
                         : claim.problem());
     }

@@ -1,5 +1,7 @@
 package io.panal.core.route;
 
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.codec.Release;
 import io.panal.core.access.ServiceBindings;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
@@ -37,25 +39,50 @@ public final class Routes {
         RouteClaim claim = spec.routeClaim();
         return claim.routes().isEmpty()
                 ? List.of()
-                : claim.under(view.httpsSettings()).routes();
+                : new TraefikEntryPoints(view.httpsSettings(), filesInUse(view)).admitted(spec).routes();
     }
 
     /// The routes that nodes serve for a service, or why they serve none.
     public static RouteClaim served(ServiceSpec spec, View view) {
-        return resolver(spec, view).resolve(spec, users(spec, view));
+        RouteClaim claim = resolver(spec, view).resolve(spec, users(spec, view));
+        if (!claim.isOfTraefik()) {
+            return claim;
+        }
+        if (traefikFiles(view.httpsSettings(), view).isEmpty()) {
+            return claim.refused("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
+        }
+        return Release.neededBy(claim.routes())
+                .filter(needed -> view.nodes().all().stream()
+                        .anyMatch(node -> Release.isOlder(node.release(), needed)))
+                .map(needed -> claim.refused("its middlewares need Panal %s on all nodes".formatted(needed)))
+                .orElse(claim);
+    }
+
+    /// Empty if the settings name a secret that is missing, is a deployer's, or has something else.
+    public static Optional<TraefikFiles> traefikFiles(HttpsSettings settings, View view) {
+        return settings.traefikSecret().isEmpty()
+                ? Optional.of(TraefikFiles.NONE)
+                : settings.traefikSecret()
+                        .flatMap(view::secretNamed)
+                        .filter(secret -> !secret.isOfDeployer())
+                        .flatMap(settings::traefikFiles);
+    }
+
+    private static TraefikFiles filesInUse(View view) {
+        HttpsSettings settings = view.httpsSettings();
+        return settings.readsTraefikLabels() ? traefikFiles(settings, view).orElse(TraefikFiles.NONE) : TraefikFiles.NONE;
     }
 
     /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
     private static RouteResolver resolver(ServiceSpec asker, View view) {
+        boolean isConfined = view.serviceNamed(asker.name()).filter(Service::isConfined).isPresent();
         Predicate<Service> isNear = other -> Objects.equals(
                         other.spec().labels().get(Deployment.STACK),
                         asker.labels().get(Deployment.STACK))
-                || (!other.isConfined()
-                        && view.serviceNamed(asker.name())
-                                .filter(Service::isConfined)
-                                .isEmpty());
+                || (!other.isConfined() && !isConfined);
         return new RouteResolver(
                 view.httpsSettings(),
+                filesInUse(view),
                 (link, name) -> view.servicesLinked(link, name).stream()
                         .filter(other -> link == RouteLink.COVERS
                                 || (link == RouteLink.IS_CALLED
@@ -64,7 +91,12 @@ public final class Routes {
                         .map(Service::spec)
                         .toList(),
                 (writer, other) -> view.serviceNamed(writer.name()).stream()
-                        .allMatch(service -> ServiceBindings.reaches(service, other, view)));
+                        .allMatch(service -> ServiceBindings.reaches(service, other, view)),
+                (link, name) -> view.servicesLinked(link, name).stream()
+                        .filter(other -> !other.isConfined())
+                        .map(Service::spec)
+                        .toList(),
+                isConfined);
     }
 
     /// The lines of the secret in [Label#HTTPS_USERS], without comments.
@@ -84,10 +116,8 @@ public final class Routes {
 
     /// The ports at which proxies ask a service about the requests of others, in their order.
     public static List<Integer> authPorts(ServiceSpec spec, View view) {
-        if (view.servicesClaimingRoutes().isEmpty()) {
-            return List.of();
-        }
-        return askers(spec, view)
+        Stream<ServiceSpec> askers = view.servicesClaimingRoutes().isEmpty() ? Stream.empty() : askers(spec, view);
+        Stream<Integer> ofLabels = askers
                 .flatMap(asker ->
                         RouteClaim.authServices(
                                         asker.labels(), view.httpsSettings().readsTraefikLabels())
@@ -95,7 +125,8 @@ public final class Routes {
                                 .filter(auth -> resolver(asker, view)
                                         .authService(auth.service(), asker)
                                         .equals(Optional.of(spec.name()))))
-                .map(RouteRule.ForwardAuth::port)
+                .map(RouteRule.ForwardAuth::port);
+        return Stream.concat(ofLabels, filesInUse(view).authPorts(spec.name()))
                 .distinct()
                 .sorted()
                 .toList();
@@ -119,9 +150,18 @@ public final class Routes {
                 .flatMap(name -> view.servicesLinked(RouteLink.IS_CALLED, name).stream());
     }
 
+    /// The services that the middlewares in Traefik's files ask.
+    public static Stream<Service> authServicesOfFiles(View view) {
+        return filesInUse(view).middlewares().values().stream()
+                .flatMap(middleware -> middleware.authService().stream())
+                .flatMap(auth -> view.serviceNamed(auth.service()).stream());
+    }
+
     /// Whether the routes of other hosts may change with this service.
     public static boolean isShared(ServiceSpec spec, View view) {
         return RouteLink.DEFINES.namesOf(spec).findAny().isPresent()
+                || RouteLink.COVERS.namesOf(spec).anyMatch(RouteLink.ANY_HOST::equals)
+                || filesInUse(view).authPorts(spec.name()).findAny().isPresent()
                 || askers(spec, view).findAny().isPresent();
     }
 
@@ -154,8 +194,9 @@ public final class Routes {
                 claims.stream().flatMap(claim -> claim.routes().stream()).toList();
         Set<String> names = open.stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
         Set<String> hosts = open.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
-        return claims.stream()
-                .flatMap(claim -> claim.routers().stream())
+        return Stream.concat(
+                        claims.stream().flatMap(claim -> claim.routers().stream()),
+                        filesInUse(view).routers().values().stream())
                 .flatMap(router -> router.routes().stream())
                 .filter(route -> !names.contains(route.name()))
                 .filter(route -> hosts.contains(route.host())

@@ -48,6 +48,8 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) 
             case RouteRule.StripPrefix(List<String> prefixes) -> line("strip", prefixes);
             case RouteRule.RequestHeader(String name, String value) -> line("request_header", List.of(name, value));
             case RouteRule.ResponseHeader(String name, String value) -> line("response_header", List.of(name, value));
+            case RouteRule.AddPrefix(String prefix) -> line("add_prefix", List.of(prefix));
+            case RouteRule.Cors cors -> line("cors", fields(cors));
             case RouteRule.Compress _ -> "";
         };
     }
@@ -60,6 +62,14 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels) 
         fields.add(host + ":" + auth.port());
         fields.add(auth.path());
         auth.headers().forEach(name -> fields.add(name.toLowerCase(Locale.ROOT)));
+        return fields;
+    }
+
+    private static List<String> fields(RouteRule.Cors cors) {
+        List<String> fields = new ArrayList<>(List.of(cors.methods(), cors.headers(), cors.exposed()));
+        fields.add(cors.allowsCredentials() ? "true" : "");
+        fields.add(Integer.toString(cors.maxAgeSeconds()));
+        fields.addAll(cors.origins());
         return fields;
     }
 

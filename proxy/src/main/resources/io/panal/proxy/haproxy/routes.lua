@@ -284,6 +284,10 @@ function kinds.strip(rule, request)
     end
 end
 
+function kinds.add_prefix(rule, request)
+    request.path = rule[1] .. request.path
+end
+
 function kinds.request_header(rule, request)
     change(request, rule[1], { [0] = rule[2] ~= "" and rule[2] or nil })
 end
@@ -291,6 +295,27 @@ end
 -- As in Traefik, the first rule has the last word on an answer.
 function kinds.response_header(rule, request)
     table.insert(request.response_headers, 1, rule)
+end
+
+-- The origins follow the five values.
+function kinds.cors(rule, request)
+    local methods, headers, exposed, credentials, max_age = table.unpack(rule)
+    local function respond(name, value)
+        if value ~= "" then kinds.response_header({ "access-control-" .. name, value }, request) end
+    end
+    local origin = header(request, "origin")
+    for at = 6, #rule do
+        if rule[at] == "*" or rule[at] == origin then respond("allow-origin", rule[at]) end
+    end
+    respond("allow-credentials", credentials)
+    if rule[6] and rule[6] ~= "*" then kinds.response_header({ "vary", "Origin", is_added = true }, request) end
+    if request.txn.sf:method() ~= "OPTIONS" or origin == "" or header(request, "access-control-request-method") == "" then
+        return respond("expose-headers", exposed)
+    end
+    respond("allow-methods", methods)
+    respond("allow-headers", headers)
+    respond("max-age", max_age)
+    return { status = 200, headers = {} }
 end
 
 -- Another route of this host guards the key rule[1]. An application may read /%41dmin, //admin or /./admin;x as its path.
@@ -402,7 +427,7 @@ end)
 
 core.register_action("response_headers", { "http-res" }, function(txn)
     for _, rule in ipairs(txn:get_priv().response_headers) do
-        txn.http:res_del_header(rule[1])
+        if not rule.is_added then txn.http:res_del_header(rule[1]) end
         if rule[2] ~= "" then txn.http:res_add_header(rule[1], rule[2]) end
     end
     for _, cookie in ipairs(txn:get_priv().cookies) do txn.http:res_add_header("set-cookie", cookie) end

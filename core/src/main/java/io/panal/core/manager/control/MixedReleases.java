@@ -1,5 +1,7 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.model.Label;
 import io.panal.core.codec.Release;
 import io.panal.core.fence.Fences;
 import io.panal.core.model.Cluster;
@@ -23,12 +25,13 @@ public final class MixedReleases {
                 .or(() -> spec(command)
                         .filter(spec -> spec.isFenced() || StandbyChecks.hasStandby(spec))
                         .map(_ -> Fences.RELEASE))
+                .or(() -> namesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
                 .flatMap(needed -> view.nodes().all().stream()
-                        .filter(node -> Release.isOlder(release(node), needed))
+                        .filter(node -> Release.isOlder(node.release(), needed))
                         .findFirst()
                         .map(old -> new Response.Unsupported(
                                 "this needs Panal %s on all nodes, and %s runs %s: upgrade it first"
-                                        .formatted(needed, name(old), release(old)))));
+                                        .formatted(needed, name(old), old.release()))));
     }
 
     /// The command in a form that a leader of release 0.2.0 carries out without a loss.
@@ -50,8 +53,10 @@ public final class MixedReleases {
         };
     }
 
-    private static String release(Node node) {
-        return node.description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
+    private static boolean namesTraefikFiles(Object command, View view) {
+        return command instanceof Command.UpdateCluster update
+                && view.httpsSettings().traefikSecret().isEmpty()
+                && update.spec().labels().containsKey(Label.HTTPS_TRAEFIK_FILES.key());
     }
 
     private static String name(Node node) {

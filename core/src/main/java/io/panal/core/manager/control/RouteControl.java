@@ -199,7 +199,7 @@ final class RouteControl {
 
     static List<String> warnings(ServiceSpec spec, View view) {
         RouteClaim served = Routes.served(spec, view);
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(served.warnings());
         // A missing auth service may be the next service of the same stack.
         if (served.routes().isEmpty() && !served.problem().isEmpty()) {
             warnings.add("the service gets no route: " + served.problem());
@@ -219,10 +219,15 @@ final class RouteControl {
                 .filter(name -> turn.view().secretNamed(name).isEmpty())
                 .findFirst()
                 .map("secret not found: %s"::formatted);
+        if (wrong.isEmpty() && Routes.traefikFiles(settings, turn.view()).isEmpty()) {
+            return Optional.of("the label %s takes only a secret of `panal route settings --traefik-file`"
+                    .formatted(Label.HTTPS_TRAEFIK_FILES));
+        }
         if (wrong.isPresent()
                 || !settings.readsTraefikLabels()
                 || (previous.readsTraefikLabels()
-                        && previous.traefikEntryPoints().equals(settings.traefikEntryPoints()))) {
+                        && previous.traefikSecret().equals(settings.traefikSecret())
+                        && previous.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS).equals(settings.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)))) {
             return wrong;
         }
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));

@@ -1,0 +1,106 @@
+package io.panal.cli.route;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.compose.reading.Projects;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Sequence;
+import io.panal.compose.tree.Tree;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.dataformat.toml.TomlMapper;
+
+/// A file of Traefik, in YAML or TOML.
+///
+/// @param name the path or config, for messages
+record TraefikDocument(String name, String text) {
+    private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
+    private static final Pattern TABLE = Pattern.compile("(?im)^\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]");
+    /// Go runs a template before anybody sees its comments.
+    private static final Pattern CONTROL = Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
+
+    /// The content, with its keys in lower case.
+    ///
+    /// @param environment the variables for `{{ env "NAME" }}`, the only template that is understood
+    JsonObject parse(Map<String, String> environment) throws CommandFailure {
+        var expanded = new StringBuilder();
+        List<String> lines = text.lines().toList();
+        for (int at = 0; at < lines.size(); at++) {
+            expanded.append(expand(lines.get(at), name + ":" + (at + 1), environment)).append('\n');
+        }
+        try {
+            boolean isToml = name.endsWith(".toml") || (!name.matches(".*\\.ya?ml") && TABLE.matcher(text).find());
+            return JsonObject.of(lowered(isToml
+                    ? new TomlMapper().readValue(expanded.toString(), Map.class)
+                    : plain(Projects.yaml(name, expanded.toString()))));
+        } catch (JacksonException wrong) {
+            throw CommandFailure.because("%s is not TOML: %s".formatted(name, wrong.getOriginalMessage()));
+        } catch (IllegalArgumentException wrong) {
+            throw CommandFailure.because(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static String expand(String line, String place, Map<String, String> environment) throws CommandFailure {
+        if (line.matches("(?i)\\s*(#|defaultrule\\b).*") && !CONTROL.matcher(line).find()) {
+            return line;
+        }
+        String expanded = VARIABLE.matcher(line)
+                .replaceAll(match -> Matcher.quoteReplacement(environment.getOrDefault(match.group(1), match.group())));
+        if (expanded.contains("{{")) {
+            throw CommandFailure.because(
+                    "%s: this template may hide a guard, and Panal knows only {{ env \"NAME\" }} with a variable that Traefik has: name a copy without it with --traefik-file"
+                            .formatted(place));
+        }
+        return expanded;
+    }
+
+    /// Maps, lists and texts.
+    static Object plain(Tree tree) {
+        return switch (tree) {
+            case Scalar scalar -> scalar.text();
+            case Sequence sequence -> sequence.items().stream().map(TraefikDocument::plain).toList();
+            case Mapping mapping -> {
+                Map<String, Object> members = new LinkedHashMap<>();
+                mapping.entries().forEach((key, entry) -> members.put(key, plain(entry.value())));
+                yield members;
+            }
+        };
+    }
+
+    private Object lowered(Object tree) {
+        if (!(tree instanceof Map<?, ?> members)) {
+            return tree;
+        }
+        Map<String, Object> lowered = new TreeMap<>();
+        members.forEach((key, member) -> {
+            if (lowered.put(key.toString().toLowerCase(Locale.ROOT), lowered(member)) != null) {
+                throw new IllegalArgumentException("%s has the key %s in two spellings: rename one".formatted(name, key));
+            }
+        });
+        return lowered;
+    }
+
+    /// A part of the content as labels and flags spell it: keys with dots, and lists with commas.
+    static Map<String, String> options(@Nullable Object part) {
+        Map<String, String> options = new TreeMap<>();
+        JsonObject.of(part).map().forEach((key, member) -> {
+            if (member instanceof Map<?, ?> members && !members.isEmpty()) {
+                options(member).forEach((below, text) -> options.put(key + "." + below, text));
+            } else if (member instanceof List<?> elements) {
+                options.put(key, elements.stream().map(String::valueOf).collect(Collectors.joining(",")));
+            } else {
+                options.put(key, member instanceof Map ? "true" : String.valueOf(member).strip());
+            }
+        });
+        return options;
+    }
+}

@@ -1,0 +1,182 @@
+package io.panal.cli.route;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import io.panal.core.model.Label;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The files that Traefik's container sees, as far as this command can read them.
+final class TraefikMounts {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final String CONFIG = "config:";
+
+    private sealed interface Source {
+        record Local(Path path) implements Source {}
+
+        record Config(String name) implements Source {}
+
+        record Text(String text) implements Source {}
+
+        record Unreadable(String place) implements Source {}
+    }
+
+    private final NavigableMap<Path, Source> sources = new TreeMap<>();
+    private final Optional<EngineClient> engine;
+    private final Path directory;
+
+    TraefikMounts(JsonObject container, ServiceSource swarm) {
+        engine = swarm.engine();
+        directory = Path.of("/").resolve(container.text("Dir"));
+        for (JsonObject mount : container.trees("Mounts")) {
+            String source = mount.text("Source");
+            sources.put(inside(mount.text("Target")), switch (mount.text("Type")) {
+                case ServiceSource.TEXT -> new Source.Text(source);
+                case "bind", "" -> swarm.isLocal() ? new Source.Local(Path.of(source)) : new Source.Unreadable(source + " on a node");
+                default -> new Source.Unreadable("the %s %s".formatted(mount.text("Type"), source));
+            });
+        }
+        for (JsonObject config : container.trees("Configs")) {
+            sources.put(Path.of("/").resolve(config.text("File.Name")), new Source.Config(config.text("ConfigName")));
+        }
+        for (JsonObject secret : container.trees("Secrets")) {
+            sources.put(
+                    Path.of("/run/secrets").resolve(secret.text("File.Name")),
+                    new Source.Unreadable("the secret " + secret.text("SecretName")));
+        }
+    }
+
+    /// @param copy a path of this host, or `config:NAME`
+    void replace(String target, String copy) throws CommandFailure {
+        boolean isConfig = copy.startsWith(CONFIG);
+        if (!isConfig && !Files.exists(Path.of(copy))) {
+            throw CommandFailure.because("--traefik-file: there is no file " + copy);
+        }
+        sources.put(inside(target), isConfig ? new Source.Config(copy.substring(CONFIG.length())) : new Source.Local(Path.of(copy)));
+    }
+
+    /// Whether a mount has just this path.
+    boolean isMounted(String path) {
+        return sources.containsKey(inside(path));
+    }
+
+    /// @return empty if no mount has the file
+    /// @throws CommandFailure if a mount that cannot be read may have it
+    Optional<TraefikDocument> file(String path) throws CommandFailure, IOException {
+        Optional<Map.Entry<Path, Source>> mount = mountOf(inside(path));
+        if (mount.isEmpty()) {
+            return Optional.empty();
+        }
+        Path target = mount.get().getKey();
+        return switch (mount.get().getValue()) {
+            case Source.Text(String text) -> Optional.of(new TraefikDocument(path, text));
+            case Source.Unreadable(String place) -> throw unreadable(target, place);
+            case Source.Config(String name) -> Optional.of(config(name, target));
+            case Source.Local(Path top) -> {
+                Path file = top.resolve(target.relativize(inside(path)));
+                if (!Files.isReadable(top)) {
+                    throw unreadable(target, top + " on a node");
+                }
+                yield Files.isDirectory(file) || (Files.notExists(file) && !Files.isSymbolicLink(file))
+                        ? Optional.empty()
+                        : Optional.of(local(file, target));
+            }
+        };
+    }
+
+    /// A file, or the files of YAML and TOML in and below a directory.
+    List<TraefikDocument> files(String path) throws CommandFailure, IOException {
+        Optional<TraefikDocument> single = file(path);
+        if (single.isPresent()) {
+            return List.of(single.get());
+        }
+        Path top = inside(path);
+        Set<Path> paths = new TreeSet<>(namesBelow(top));
+        for (Path target : sources.keySet()) {
+            if (target.startsWith(top)) {
+                paths.add(target);
+                paths.addAll(namesBelow(target));
+            }
+        }
+        if (paths.isEmpty()) {
+            throw unreadable(top, "its image, or missing");
+        }
+        List<TraefikDocument> documents = new ArrayList<>();
+        for (Path below : paths) {
+            if (below.toString().matches("(?i).*\\.(ya?ml|toml)")) {
+                file(below.toString()).ifPresent(documents::add);
+            } else if (sources.containsKey(below) && !String.valueOf(below.getFileName()).contains(".")) {
+                // Fails for a directory that cannot be read.
+                var _ = file(below.toString());
+            }
+        }
+        return documents;
+    }
+
+    private List<Path> namesBelow(Path path) throws CommandFailure {
+        Optional<Map.Entry<Path, Source>> mount = mountOf(path);
+        if (mount.isEmpty() || !(mount.get().getValue() instanceof Source.Local(Path top))) {
+            return List.of();
+        }
+        Path local = top.resolve(mount.get().getKey().relativize(path)).resolve(".");
+        try (Stream<Path> all = Files.isDirectory(local) ? Files.walk(local) : Stream.empty()) {
+            return all.map(file -> path.resolve(local.relativize(file))).toList();
+        } catch (IOException | UncheckedIOException _) {
+            throw unreadable(path, local.normalize() + ", which you may not list");
+        }
+    }
+
+    private TraefikDocument config(String name, Path target) throws CommandFailure, IOException {
+        JsonObject config = engine.isEmpty() ? JsonObject.empty() : engine.get().get(Operation.CONFIG_INSPECT, name);
+        if (engine.isEmpty() || config.strings("Spec.Labels").containsKey(Label.COPY_OF.key())) {
+            throw unreadable(target, "the config " + name);
+        }
+        return new TraefikDocument(CONFIG + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
+    }
+
+    private static TraefikDocument local(Path file, Path target) throws CommandFailure, IOException {
+        if (!Files.isReadable(file)) {
+            throw unreadable(target, file + ", which you may not read");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw CommandFailure.because(file + " is larger than 1 MiB: name a shorter copy with --traefik-file");
+            }
+            return new TraefikDocument(file.toString(), new String(bytes, UTF_8));
+        }
+    }
+
+    private Optional<Map.Entry<Path, Source>> mountOf(Path path) {
+        return sources.descendingMap().entrySet().stream()
+                .filter(mount -> path.startsWith(mount.getKey()))
+                .findFirst();
+    }
+
+    private Path inside(String path) {
+        return directory.resolve(path).normalize();
+    }
+
+    static CommandFailure unreadable(Path target, String place) {
+        return CommandFailure.because(
+                "cannot read Traefik's %1$s, and it may have guards: it is in %2$s. Name a copy with --traefik-file %1$s=COPY"
+                        .formatted(target, place));
+    }
+}

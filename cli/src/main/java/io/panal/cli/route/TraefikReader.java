@@ -1,0 +1,273 @@
+package io.panal.cli.route;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.Session;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.model.TraefikMiddleware;
+import io.panal.core.route.RouteResolver;
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Printable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reads Traefik's static and dynamic configuration. It fails if a part is out of reach, because any file can guard
+/// all routes.
+final class TraefikReader {
+    static final String OPTIONS = """
+            --traefik-file list   Traefik's file or directory, if it is not found: PATH, config:NAME, or PATH-IN-TRAEFIK=COPY
+            --traefik-service string   Traefik's service, if it is not found or there are several
+            """;
+
+    static final String NO_ENTRY_POINTS =
+            "Warning: Panal has not seen Traefik's static configuration, whose entry points may have guards: name it with --traefik-file";
+
+    private static final Pattern ON_ALL_ADDRESSES = Pattern.compile("(?:0\\.0\\.0\\.0|\\[::])?:([0-9]{1,5})(/tcp)?");
+    private static final List<String> STATIC_FILES = Stream.of("/etc/traefik/", "/", "/root/.config/", "./")
+            .flatMap(directory -> Stream.of("toml", "yaml", "yml").map(type -> directory + "traefik." + type))
+            .toList();
+
+    private final ServiceSource swarm;
+    private final Optional<TraefikService> traefik;
+    private final Session session;
+    private final TraefikMounts mounts;
+    private final Map<String, String> options = new TreeMap<>();
+    private final Map<String, TraefikMiddleware> middlewares = new TreeMap<>();
+    private final Map<String, RouteClaim.Router> routers = new TreeMap<>();
+    private final Map<String, List<String>> tlsOptions = new TreeMap<>();
+
+    private TraefikReader(ServiceSource swarm, Optional<TraefikService> traefik, Session session) {
+        this.swarm = swarm;
+        this.traefik = traefik;
+        this.session = session;
+        this.mounts = new TraefikMounts(traefik.map(TraefikService::container).orElse(JsonObject.empty()), swarm);
+    }
+
+    /// `--traefik-file ""` asks for the labels alone.
+    static boolean isDeclined(Arguments arguments) {
+        return arguments.all("traefik-file").equals(List.of(""));
+    }
+
+    /// @return empty if there is neither a service of Traefik nor a file
+    static Optional<TraefikFiles> read(ServiceSource swarm, Arguments arguments, Session session) throws CommandFailure, IOException {
+        if (isDeclined(arguments)) {
+            return Optional.empty();
+        }
+        Optional<TraefikService> traefik = TraefikService.find(swarm, arguments.text("traefik-service"));
+        return traefik.isEmpty() && !arguments.has("traefik-file")
+                ? Optional.empty()
+                : Optional.of(new TraefikReader(swarm, traefik, session).read(arguments.all("traefik-file")));
+    }
+
+    private TraefikFiles read(List<String> named) throws CommandFailure, IOException {
+        traefik.ifPresent(service -> say("Reading the service " + service.name()));
+        List<JsonObject> dynamic = named(named);
+        if (options.isEmpty() && traefik.isPresent()) {
+            options.putAll(staticOptions(traefik.get()));
+        }
+        String provided = options.getOrDefault("providers.file.directory", option("providers.file.filename"));
+        if (dynamic.isEmpty() && !provided.isEmpty()) {
+            for (TraefikDocument document : mounts.files(provided)) {
+                dynamic.add(parse(document));
+            }
+        }
+        for (JsonObject content : dynamic) {
+            add(content);
+        }
+        traefik.ifPresent(service -> addLabels(ServiceSource.spec(service.spec())));
+        warnOfOptions();
+        String provider = hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
+        return new TraefikFiles(
+                middlewares, routers, tlsOptions, users(), entryPoints(),
+                option(provider + "constraints"),
+                hasOption("providers\\.(swarm|docker\\.swarmmode).*")
+                        && Booleans.isTrue(options.getOrDefault(provider + "exposedbydefault", "true")));
+    }
+
+    /// @return the dynamic files among them, which take the place of all that Traefik names
+    private List<JsonObject> named(List<String> named) throws CommandFailure, IOException {
+        List<JsonObject> dynamic = new ArrayList<>();
+        for (String written : named) {
+            String[] parts = written.split("=", 2);
+            if (parts.length == 2) {
+                mounts.replace(parts[0], parts[1]);
+                continue;
+            }
+            var alone = new TraefikMounts(JsonObject.empty(), swarm);
+            alone.replace("/", written);
+            for (TraefikDocument document : alone.files("/")) {
+                JsonObject content = parse(document);
+                if (!content.has("entrypoints") && !content.has("providers")) {
+                    dynamic.add(content);
+                } else if (options.isEmpty()) {
+                    options.putAll(TraefikDocument.options(content.map()));
+                    add(content);
+                } else {
+                    throw CommandFailure.because("%s is a second static file: name only one".formatted(document.name()));
+                }
+            }
+        }
+        if (!dynamic.isEmpty() && dynamic.stream().noneMatch(content -> content.has("http") || content.has("tls"))) {
+            throw CommandFailure.because("--traefik-file: a dynamic file of Traefik has the key http or tls, and these have neither");
+        }
+        return dynamic;
+    }
+
+    /// Traefik takes only the first that it finds: a file, flags, or variables.
+    private Map<String, String> staticOptions(TraefikService service) throws CommandFailure, IOException {
+        Map<String, String> flags = service.flags();
+        String named = flags.getOrDefault("configfile", "");
+        List<String> mounted = STATIC_FILES.stream().filter(mounts::isMounted).toList();
+        List<String> usual = mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
+        for (String path : named.isEmpty() ? usual : List.of(named)) {
+            Optional<TraefikDocument> file = mounts.file(path);
+            if (file.isPresent()) {
+                return TraefikDocument.options(parse(file.get()).map());
+            }
+        }
+        Map<String, String> found = flags.isEmpty() ? service.variables() : flags;
+        if (!named.isEmpty() || found.keySet().stream().noneMatch(name -> name.startsWith("providers."))) {
+            throw TraefikMounts.unreadable(Path.of(named.isEmpty() ? "/etc/traefik/traefik.yml" : named), "its image, or missing");
+        }
+        return found;
+    }
+
+    private JsonObject parse(TraefikDocument document) throws CommandFailure {
+        say("Reading " + document.name());
+        return document.parse(traefik.map(TraefikService::environment).orElse(session.environment()));
+    }
+
+    private void add(JsonObject content) throws CommandFailure {
+        content.tree("http.middlewares").map().forEach((name, part) -> middlewares.merge(
+                name + TraefikFiles.PROVIDER,
+                new TraefikMiddleware(qualified(TraefikDocument.options(part), "chain.middlewares")),
+                (first, next) -> first.equals(next) ? first : new TraefikMiddleware(Map.of())));
+        content.tree("tls.options").map().forEach((name, part) -> tlsOptions
+                .computeIfAbsent(name, _ -> new ArrayList<>())
+                .addAll(TraefikDocument.options(part).keySet()));
+        for (var entry : content.tree("http.routers").map().entrySet()) {
+            Map<String, String> router = qualified(TraefikDocument.options(entry.getValue()), "middlewares");
+            String name = entry.getKey() + TraefikFiles.PROVIDER;
+            if (!router.getOrDefault("priority", "0").matches("-?[0-9]{1,18}")) {
+                throw CommandFailure.because("the priority of Traefik's router %s is no number".formatted(name));
+            }
+            if (!router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal")) {
+                routers.put(routers.containsKey(name) ? name + " " + routers.size() : name, RouteClaim.Router.of(router, 1, false));
+                say("Warning: the router %s gets no route: Panal serves only the routers in labels".formatted(name));
+            }
+        }
+        if (content.has("tcp.routers") || content.has("udp.routers")) {
+            say("Warning: Panal does not serve the routers for TCP and UDP in Traefik's files");
+        }
+        if (content.has("tls.certificates") || content.has("tls.stores")) {
+            say("Warning: Panal orders its own certificates; to keep one of Traefik's, use the label io.panal.https.certificate");
+        }
+    }
+
+    /// In a file, a name without a provider means a middleware of the files.
+    private static Map<String, String> qualified(Map<String, String> options, String list) {
+        options.computeIfPresent(list, (_, names) -> Stream.of(names.split(",", -1))
+                .map(String::strip)
+                .map(name -> name.isEmpty() || name.contains("@") ? name : name + TraefikFiles.PROVIDER)
+                .collect(Collectors.joining(",")));
+        return options;
+    }
+
+    /// Takes what would be lost with Traefik's service, and finds auth services as it would in its networks.
+    private void addLabels(ServiceSpec spec) {
+        TraefikMiddleware.allOf(spec.labels()).forEach(middlewares::putIfAbsent);
+        spec.routeClaim().routers().stream()
+                .filter(router -> !router.vagueHosts().isEmpty())
+                .forEach(router -> routers.put("%d of service %s".formatted(routers.size() + 1, spec.name()), router));
+        RouteResolver resolver = RouteResolver.among(swarm.specs(), HttpsSettings.NONE);
+        middlewares.replaceAll((_, middleware) -> middleware.authService()
+                .flatMap(auth -> resolver.authService(auth.service(), spec).map(auth::withService))
+                .map(middleware::withAuthService)
+                .orElse(middleware));
+    }
+
+    /// A file that is missing closes only the routes that need it.
+    private Map<String, String> users() throws IOException {
+        Map<String, String> users = new TreeMap<>();
+        List<String> paths = Stream.concat(
+                        middlewares.values().stream(),
+                        swarm.services().stream().flatMap(service -> TraefikMiddleware.allOf(service.strings("Labels")).values().stream()))
+                .flatMap(middleware -> middleware.usersFile().stream())
+                .filter(path -> path.matches("[ -~]+"))
+                .distinct()
+                .toList();
+        for (String path : paths) {
+            try {
+                mounts.file(path).ifPresent(file -> users.put(path, file.text().lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .collect(Collectors.joining(","))));
+            } catch (CommandFailure unreadable) {
+                say("Warning: " + unreadable.text());
+            }
+        }
+        return users;
+    }
+
+    private Map<String, TraefikFiles.EntryPoint> entryPoints() throws IOException {
+        if (!options.isEmpty() && !hasOption("entrypoints\\..*")) {
+            options.put("entrypoints.http.address", ":80");
+        }
+        List<String> names = options.keySet().stream()
+                .filter(key -> key.startsWith("entrypoints.") && key.endsWith(".address") && !option(key).endsWith("/udp"))
+                .map(key -> key.replaceAll("^entrypoints\\.|\\.address$", ""))
+                .toList();
+        List<String> defaults = names.stream().filter(name -> Booleans.isTrue(option("entrypoints." + name + ".asdefault"))).toList();
+        Map<String, TraefikFiles.EntryPoint> entryPoints = new TreeMap<>();
+        for (String name : names) {
+            String prefix = "entrypoints." + name + ".";
+            Matcher address = ON_ALL_ADDRESSES.matcher(option(prefix + "address"));
+            int port = address.matches() ? Integer.parseInt(address.group(1)) : 0;
+            String listed = options.keySet().stream()
+                    .filter(key -> key.startsWith(prefix + "http.middlewares"))
+                    .map(this::option)
+                    .collect(Collectors.joining(","));
+            entryPoints.put(name, new TraefikFiles.EntryPoint(
+                    traefik.isPresent() ? traefik.get().published(port, swarm) : port,
+                    defaults.isEmpty() ? !name.equals("traefik") : defaults.contains(name),
+                    !option(prefix + "http.redirections.entrypoint.to").isEmpty(),
+                    TraefikMiddleware.names(listed),
+                    option(prefix + "http.tls.options")));
+        }
+        return entryPoints;
+    }
+
+    private void warnOfOptions() {
+        if (hasOption("entrypoints\\..*\\.(forwardedheaders|proxyprotocol)\\..*")) {
+            say("Warning: Traefik trusts proxies before it; Panal trusts only those of --trusted-proxies");
+        }
+        if (hasOption("providers\\.(?!docker|swarm|file|providersthrottle).*")) {
+            say("Warning: Traefik has providers beside labels and files; Panal cannot read them, so check them for guards");
+        }
+    }
+
+    private boolean hasOption(String expression) {
+        return options.keySet().stream().anyMatch(name -> name.matches(expression));
+    }
+
+    private String option(String name) {
+        return options.getOrDefault(name, "");
+    }
+
+    private void say(String line) {
+        session.err().println(Printable.line(line, 500));
+    }
+}

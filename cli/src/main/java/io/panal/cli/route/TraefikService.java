@@ -1,0 +1,122 @@
+package io.panal.cli.route;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The service that runs Traefik 2 or 3.
+///
+/// @param spec its spec, in the form of the Engine API
+record TraefikService(JsonObject spec) {
+    private static final Pattern IMAGE = Pattern.compile("(.*/)?traefik(:(?!v?1\\b)[^/]*|@.*)?");
+    private static final Pattern FLAG = Pattern.compile("(?s)--([^=\\s]+)[=\\s]?(.*)");
+
+    /// Any deployer can run Traefik's image, so a service is taken unasked only with a port or a bind mount, which
+    /// need an administrator's grant.
+    ///
+    /// @param name the user's choice; may be empty
+    static Optional<TraefikService> find(ServiceSource swarm, String name) throws CommandFailure {
+        List<TraefikService> all = swarm.services().stream()
+                .map(TraefikService::new)
+                .filter(service -> name.isEmpty() ? service.isTraefik() : service.name().equals(name))
+                .toList();
+        if (all.isEmpty() && !name.isEmpty()) {
+            throw CommandFailure.because("--traefik-service: there is no service " + name);
+        }
+        if (all.isEmpty() || !name.isEmpty()) {
+            return all.stream().findFirst();
+        }
+        List<TraefikService> likely = all.stream()
+                .filter(service -> service.webPorts().findAny().isPresent() || (all.size() == 1 && service.hasBindMount()))
+                .toList();
+        if (likely.size() != 1) {
+            throw CommandFailure.because("name the Traefik that everybody may reach with --traefik-service: "
+                    + String.join(" or ", all.stream().map(TraefikService::name).toList()));
+        }
+        return Optional.of(likely.getFirst());
+    }
+
+    String name() {
+        return spec.text("Name");
+    }
+
+    JsonObject container() {
+        return spec.tree("TaskTemplate.ContainerSpec");
+    }
+
+    Map<String, String> environment() {
+        Map<String, String> variables = new TreeMap<>();
+        container().texts("Env").stream()
+                .map(variable -> variable.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> variables.put(parts[0], parts[1]));
+        return variables;
+    }
+
+    /// The options among its variables, named as flags.
+    Map<String, String> variables() {
+        Map<String, String> options = new TreeMap<>();
+        environment().forEach((name, text) -> {
+            if (name.startsWith("TRAEFIK_")) {
+                options.put(name.substring("TRAEFIK_".length()).toLowerCase(Locale.ROOT).replace('_', '.'), text);
+            }
+        });
+        return options;
+    }
+
+    /// By their names in lower case; also those in a script for a shell. Traefik joins the values of a repeated list.
+    Map<String, String> flags() {
+        Map<String, String> flags = new TreeMap<>();
+        String line = String.join(" ", container().texts("Command")) + " " + String.join(" ", container().texts("Args"));
+        for (String word : line.split("[\"']?[\\s\\\\]+[\"']?(?=--)", -1)) {
+            Matcher flag = FLAG.matcher(word);
+            if (flag.matches()) {
+                String name = flag.group(1).toLowerCase(Locale.ROOT);
+                String text = word.contains("=") || !flag.group(2).isBlank() ? flag.group(2).strip() : "true";
+                flags.merge(name, text.replaceAll("^[\"']|[\"']$", ""),
+                        (first, next) -> name.endsWith(".middlewares") ? first + "," + next : next);
+            }
+        }
+        return flags;
+    }
+
+    /// The port 80 or 443 of the nodes that leads to a port of its container, or 0.
+    int published(int port, ServiceSource swarm) throws IOException {
+        for (JsonObject network : spec.trees("TaskTemplate.Networks")) {
+            String target = network.text("Target");
+            String name = swarm.engine().isEmpty() ? target : swarm.engine().get().get(Operation.NETWORK_INSPECT, target).text("Name");
+            if (name.equals("host")) {
+                return port;
+            }
+        }
+        return webPorts()
+                .filter(published -> published.number("TargetPort") == port)
+                .mapToInt(published -> (int) published.number("PublishedPort"))
+                .max()
+                .orElse(0);
+    }
+
+    private Stream<JsonObject> webPorts() {
+        return spec.trees("EndpointSpec.Ports").stream()
+                .filter(port -> List.of(80L, 443L).contains(port.number("PublishedPort")) && !port.text("Protocol").equals("udp"));
+    }
+
+    private boolean hasBindMount() {
+        return container().trees("Mounts").stream().anyMatch(mount -> mount.text("Type").equals("bind"));
+    }
+
+    private boolean isTraefik() {
+        return IMAGE.matcher(container().text("Image")).matches()
+                || Stream.concat(flags().keySet().stream(), variables().keySet().stream())
+                        .anyMatch(option -> option.matches("providers\\.(docker|swarm).*"));
+    }
+}

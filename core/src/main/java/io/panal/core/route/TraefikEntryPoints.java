@@ -1,0 +1,149 @@
+package io.panal.core.route;
+
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Label;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteClaim.Router;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.model.TraefikFiles.EntryPoint;
+import io.panal.core.text.Printable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Who could reach a router of Traefik, and what its entry points asked of them.
+record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
+    private static final String DEFAULT_TLS = "default";
+    /// They tune the handshake, and do not ask who the client is.
+    private static final Pattern TLS_TUNING = Pattern.compile(
+            "(min|max)version|(preferserver)?ciphersuites|curvepreferences|snistrict|alpnprotocols|disablesessiontickets");
+
+    /// What counts of a service's claim in this swarm.
+    RouteClaim admitted(ServiceSpec spec) {
+        RouteClaim claim = spec.routeClaim().under(settings);
+        if (!claim.isOfTraefik() || claim.routes().isEmpty()) {
+            return claim;
+        }
+        return files.exclusion(spec)
+                .or(() -> serving(claim).stream()
+                        .flatMap(router -> refusal(router).stream())
+                        .findFirst())
+                .map(claim::refused)
+                .orElse(claim);
+    }
+
+    /// Panal redirects port 80 itself, so a router there does not count beside another one for its hosts.
+    List<Router> serving(RouteClaim claim) {
+        List<String> secured = claim.routers().stream()
+                .filter(router -> !isPlain(router))
+                .flatMap(router -> router.routes().stream().map(Route::host))
+                .toList();
+        return claim.routers().stream()
+                .filter(router -> !isPlain(router)
+                        || !router.routes().stream().map(Route::host).allMatch(secured::contains))
+                .toList();
+    }
+
+    /// Those of all its public entry points, because Panal has one for all.
+    List<String> middlewares(Router router) {
+        return open(router)
+                .flatMap(entry -> entry.middlewares().stream())
+                .distinct()
+                .toList();
+    }
+
+    /// Whether the other router could get requests that Panal gives to this one.
+    boolean competes(Router router, Router other) {
+        if (isPlain(other) && !isPlain(router)) {
+            return false;
+        }
+        List<String> names = names(router);
+        return names.isEmpty()
+                || names(other).isEmpty()
+                || names(other).stream().filter(this::isPublic).anyMatch(names::contains);
+    }
+
+    /// @return warnings
+    /// @throws IllegalArgumentException if Traefik may have asked clients for a certificate
+    List<String> checkTls(Router router) {
+        List<String> warnings = new ArrayList<>();
+        // Traefik falls back to the default when the routers of a host disagree.
+        List<String> names = Stream.concat(
+                        Stream.of(router.tlsOptions(), DEFAULT_TLS), open(router).map(EntryPoint::tlsOptions))
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.toLowerCase(Locale.ROOT).replace(TraefikFiles.PROVIDER, ""))
+                .toList();
+        for (String name : names) {
+            boolean isImplied = name.equals(DEFAULT_TLS)
+                    && (files.knowsEntryPoints() || router.tlsOptions().isEmpty());
+            String subject = "the TLS options " + Printable.line(name, 100);
+            if (!files.tlsOptions().containsKey(name) && !isImplied) {
+                throw new IllegalArgumentException(
+                        subject + " may ask clients for a certificate: name their file with --traefik-file");
+            }
+            for (String key : files.tlsOptions().getOrDefault(name, List.of())) {
+                if (!TLS_TUNING.matcher(key).matches()) {
+                    throw new IllegalArgumentException("%s have %s, and Panal cannot ask clients for a certificate"
+                            .formatted(subject, Printable.line(key, 100)));
+                }
+                warnings.add(subject + " have no effect: Panal offers TLS 1.2 and 1.3 with its own ciphers");
+            }
+        }
+        return warnings;
+    }
+
+    private Optional<String> refusal(Router router) {
+        if (open(router).anyMatch(entry -> entry.port() != 80)) {
+            return Optional.empty();
+        }
+        Optional<String> hidden =
+                names(router).stream().filter(name -> !isPublic(name)).findFirst();
+        boolean isOpenToAll = router.entryPoints().isEmpty()
+                && !router.hasTls()
+                && open(router).anyMatch(entry -> entry.middlewares().isEmpty())
+                && router.middlewares().isEmpty();
+        if (hidden.isPresent() && !isOpenToAll) {
+            return Optional.of(
+                    "the entry point \"%s\" may be private: if everybody may use it, name it with --traefik-entrypoints"
+                            .formatted(Printable.line(hidden.get(), 100)));
+        }
+        return files.knowsEntryPoints() && open(router).findAny().isEmpty()
+                ? Optional.of("Traefik does not serve it either: its entry points are missing, or only redirect")
+                : Optional.empty();
+    }
+
+    private Stream<EntryPoint> open(Router router) {
+        return names(router).stream().filter(this::isPublic).flatMap(this::find).filter(entry -> !entry.redirects());
+    }
+
+    private boolean isPlain(Router router) {
+        return !router.hasTls()
+                && names(router).stream().flatMap(this::find).anyMatch(entry -> entry.port() == 80 || entry.redirects())
+                && open(router).allMatch(entry -> entry.port() == 80);
+    }
+
+    private boolean isPublic(String name) {
+        return files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key())
+                ? find(name).anyMatch(entry -> entry.port() == 80 || entry.port() == 443)
+                : settings.traefikEntryPoints().stream().anyMatch(name::equalsIgnoreCase);
+    }
+
+    private Stream<EntryPoint> find(String name) {
+        return Stream.ofNullable(files.entryPoints().get(name));
+    }
+
+    private List<String> names(Router router) {
+        return router.entryPoints().isEmpty()
+                ? files.entryPoints().entrySet().stream()
+                        .filter(entry -> entry.getValue().takesAll())
+                        .map(Map.Entry::getKey)
+                        .toList()
+                : router.entryPoints();
+    }
+}
