@@ -6,7 +6,6 @@ import io.panal.core.api.Lookup;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
@@ -83,7 +82,7 @@ public record CarryCalls(Carrier local, Managers swarm) {
     }
 
     private Carrier.Response ask(Node node, Optional<Carrier.Carry> request) throws InterruptedException {
-        String release = MixedReleases.release(node);
+        String release = node.release();
         if (Release.isOlder(release, RELEASE)) {
             return Carrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
         }
