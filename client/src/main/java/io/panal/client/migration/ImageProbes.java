@@ -20,17 +20,33 @@ final class ImageProbes {
     /// A job without a task after this time has no node.
     private static final Duration SCHEDULING_DELAY = Duration.ofSeconds(3);
 
+    /// A busy node may be too late to offer its copy of an image, and a task would be tried again too.
+    private static final int ATTEMPTS = 3;
+
     private final Swarms swarms;
     private final Inventory panal;
-    private final Findings findings;
+    private final Findings findings = new Findings();
+    private boolean lacksImage;
 
-    ImageProbes(Swarms swarms, Inventory panal, Findings findings) {
+    private ImageProbes(Swarms swarms, Inventory panal) {
         this.swarms = swarms;
         this.panal = panal;
-        this.findings = findings;
     }
 
-    void run(List<ServicePlan> plans, Duration timeout) throws CommandFailure, IOException {
+    /// @throws CommandFailure if a service has no node, or a node does not get its image
+    static void run(Swarms swarms, Inventory panal, List<ServicePlan> plans, Duration timeout)
+            throws CommandFailure, IOException {
+        for (int attempt = 1; ; attempt++) {
+            var probes = new ImageProbes(swarms, panal);
+            probes.attempt(plans, timeout);
+            if (!probes.lacksImage || attempt == ATTEMPTS) {
+                probes.findings.requireNoObstacle();
+                return;
+            }
+        }
+    }
+
+    private void attempt(List<ServicePlan> plans, Duration timeout) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
         Map<String, ServicePlan> probes = new TreeMap<>();
         Set<JsonObject> created = new HashSet<>();
@@ -90,10 +106,13 @@ final class ImageProbes {
                             .formatted(Placements.constraints(job(plan))));
             return true;
         }
-        tasks.stream()
-                .filter(task -> task.text("Status.Err").startsWith("No such image"))
-                .forEach(task -> findings.refuse(
-                        subject, "on %s: %s".formatted(panal.hostname(task.text("NodeID")), task.text("Status.Err"))));
+        for (JsonObject task : tasks) {
+            String error = task.text("Status.Err");
+            if (error.startsWith("No such image")) {
+                lacksImage = true;
+                findings.refuse(subject, "on %s: %s".formatted(panal.hostname(task.text("NodeID")), error));
+            }
+        }
         return !tasks.isEmpty()
                 && tasks.stream().allMatch(task -> task.text("Status.State").matches("failed|rejected|shutdown"));
     }

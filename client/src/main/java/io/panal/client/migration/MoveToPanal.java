@@ -112,7 +112,7 @@ public final class MoveToPanal {
         }
         findings.requireNoObstacle();
         swarms.say("Fetching the images on their nodes");
-        new ImageProbes(swarms, first.survey().panal(), findings).run(first.starting(), request.timeout());
+        ImageProbes.run(swarms, first.survey().panal(), first.starting(), request.timeout());
         // Tasks may have changed their nodes meanwhile.
         Plan last = plan(findings);
         findings.requireNoObstacle();
