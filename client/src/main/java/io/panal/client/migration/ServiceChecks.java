@@ -3,6 +3,7 @@ package io.panal.client.migration;
 import io.panal.client.json.JsonObject;
 import io.panal.client.volume.DockerVolumes;
 import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
 import io.panal.core.model.Settings;
 import io.panal.core.text.ImageNames;
@@ -124,8 +125,7 @@ record ServiceChecks(Survey survey, Findings findings) {
     ///
     /// @param omitted the services that stop in Docker, and do not start in Panal
     void checkProxies(List<ServicePlan> plans, Set<String> omitted) throws IOException {
-        boolean readsLabels = Boolean.parseBoolean(
-                survey.panal().swarm().strings("Spec.Labels").get(Label.HTTPS_TRAEFIK_LABELS.key()));
+        boolean readsLabels = new HttpsSettings(survey.panal().swarm().strings("Spec.Labels")).readsTraefikLabels();
         boolean hasRoutes = Stream.concat(
                         plans.stream().map(plan -> plan.spec().strings("Labels")),
                         survey.panal().services().values().stream().map(service -> service.strings("Spec.Labels")))
