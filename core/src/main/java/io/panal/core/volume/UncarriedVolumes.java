@@ -15,9 +15,6 @@ import java.util.function.Predicate;
 
 /// Keeps tasks from starting with an empty volume while a Docker on one of the servers has the files.
 public final class UncarriedVolumes {
-    private static final String ADVICE =
-            "stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true";
-
     private UncarriedVolumes() {}
 
     public static boolean ignoresDocker(Map<String, String> labels) {
@@ -37,7 +34,7 @@ public final class UncarriedVolumes {
         boolean isInPanal = unclaimed.isShared(use.name(), view)
                 || !unclaimed.holders(List.of(use.name()), Volume.Content.FILLED, view).isEmpty();
         List<String> servers = holders.stream()
-                .filter(node -> use.isPinned() || use.mayFollow()
+                .filter(node -> (use.isPinned() || use.mayFollow())
                         ? owner.map(node.id()::equals).orElse(!isInPanal)
                         : isAllowed.test(node) && owner.stream().allMatch(node.id()::equals))
                 .map(Node::hostname)
@@ -56,8 +53,8 @@ public final class UncarriedVolumes {
     }
 
     private static String sentence(String name, String servers, String arguments) {
-        return "volume %s is still in Docker on %s: %s"
-                .formatted(name, servers, ADVICE.formatted(arguments, Label.VOLUME_IGNORE_DOCKER));
+        return "volume %s is still in Docker on %s: stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true"
+                .formatted(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);
     }
 
     /// Why what a node has under a name is not the volume that Panal's services use.

@@ -134,13 +134,11 @@ class CarryIT {
         place.awaitStandby("one", "shop_db");
 
         assertRefused(panal("volume carry --back shop_db"), "runs with volume shop_db");
-        panal("service update -d --constraint-add node.labels.open==yes shop_db").must();
+        panal("service scale -d shop_db=0").must();
         Eventually.asserted(() -> panal("volume carry --back shop_db").must());
         assertThat(panal("volume ls").must()).containsPattern("shop_db +No node");
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
         assertRefused(place.docker("two", "run", "-v", "shop_db:/data", image, "true"), "panal volume carry shop_db");
-        panal("node update --label-add open=yes one").must();
-        awaitTasks("shop_db", "is still in Docker");
         Eventually.is("the standby's files", "", () -> on("one", "ls " + PANAL + ".incoming"));
         on("one", "test ! -e " + PANAL + "shop_db");
         assertThat(panal("volume carry --back --node two shop_db").must()).contains("already");
@@ -169,6 +167,22 @@ class CarryIT {
         awaitRows("of-two", "two");
         service("logs", "--mode global --mount src=logs,dst=/data").must();
         panal("service rm named logs").must();
+    }
+
+    @Test
+    void aTaskThatFindsANodeLaterWaitsForTheFiles() {
+        fill("two", "queue");
+        awaitRefusal("queue", "two");
+        service("queue", "--constraint node.labels.open==yes --mount src=queue,dst=/data").must();
+        panal("node update --label-add open=yes one").must();
+        awaitTasks("queue", "`panal volume carry --node two queue`");
+        assertThat(panal("volume ls -q").must()).doesNotContain("queue");
+
+        panal("volume carry queue").must();
+        panal("node update --label-add open=yes two").must();
+        awaitTasks("queue", "two:Running");
+        awaitRows("queue", "two");
+        panal("service rm queue").must();
     }
 
     @Test

@@ -97,7 +97,7 @@ record Renames(MountTable table) {
         return table.mounts().stream()
                 .filter(mount -> Stream.of(source, target)
                         .allMatch(end -> end.isIn(mount) && table.under(end.through(mount)).equals(Optional.of(mount))))
-                .max(Comparator.comparing(mount -> mount.root().getNameCount()))
+                .max(Comparator.comparingInt(mount -> mount.root().getNameCount()))
                 .map(mount -> new Route(source.through(mount), target.through(mount)));
     }
 
