@@ -24,7 +24,8 @@ import tools.jackson.dataformat.toml.TomlMapper;
 /// @param name the path or config, for messages
 record TraefikDocument(String name, String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
-    private static final Pattern TABLE = Pattern.compile("(?im)^\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]");
+    /// The name of a config need not tell its format.
+    private static final Pattern TABLE = Pattern.compile("(?im)^(\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]|(http|tls|entrypoints|providers)[\\w.-]*\\s*=)");
     /// Go runs a template before anybody sees its comments.
     private static final Pattern CONTROL = Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
 

@@ -171,7 +171,7 @@ public sealed interface RouteRule {
 
     /// Answers a browser's preflight itself, and lets pages of these origins read the other answers.
     ///
-    /// @param origins the origins; `*` stands for all
+    /// @param origins the origins; `*` stands for all, and `.DOMAIN` for its subdomains by HTTPS
     /// @param methods the value of its header, as are `headers` and `exposed`; empty for none
     @Since("0.3.0")
     record Cors(List<String> origins, String methods, String headers, String exposed, boolean allowsCredentials, int maxAgeSeconds)

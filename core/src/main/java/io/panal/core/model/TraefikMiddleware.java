@@ -38,7 +38,7 @@ public record TraefikMiddleware(Map<String, String> options) {
                               | forcestsheader | framedeny | customframeoptionsvalue | contenttypenosniff
                               | browserxssfilter | custombrowserxssvalue | contentsecuritypolicy(reportonly)?
                               | (referrer|permissions|feature)policy | hostsproxyheaders | allowedhosts | addvaryheader
-                              | accesscontrol(allow(credentials|headers|methods|originlist)|exposeheaders|maxage)
+                              | accesscontrol(allow(credentials|headers|methods|originlist(regex)?)|exposeheaders|maxage)
                               | ssl(redirect|temporaryredirect|(force)?host|proxyheaders\\.[^=]+) )
                    ) = .*
             | redirectscheme\\.( scheme=https | port=443 ) | compress=true | headers\\.isdevelopment=false
@@ -64,6 +64,10 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// A scheme, a literal host or its beginning, and one group for the rest.
     private static final Pattern OF_HOST = Pattern.compile(
             "\\^?http(s\\??)?://(\\((\\?:)?www\\\\?\\.\\)\\??)?([a-z0-9.-]|\\\\\\.){0,253}+/?\\(\\.[*+]\\)\\$?");
+
+    /// An origin's domain, after any subdomains or at least one.
+    private static final Pattern OF_DOMAIN = Pattern.compile(
+            "\\^?https://((?<any>\\Q([a-z0-9-]+.)*\\E)|(?<some>\\.[*+]|\\(\\.[*+]\\))\\.)?(?<domain>[a-z0-9][a-z0-9.-]*+)\\$?");
 
     /// By their names in lower case; empty unless Traefik reads the service's labels.
     public static Map<String, TraefikMiddleware> allOf(Map<String, String> labels) {
@@ -240,7 +244,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         List<RouteRule> rules = new ArrayList<>();
         if (options.keySet().stream().anyMatch(name -> name.startsWith("headers.accesscontrol"))) {
             rules.add(new RouteRule.Cors(
-                    list("headers.accesscontrolalloworiginlist"),
+                    origins(),
                     String.join(",", list("headers.accesscontrolallowmethods")),
                     String.join(",", list("headers.accesscontrolallowheaders")),
                     String.join(",", list("headers.accesscontrolexposeheaders")),
@@ -275,6 +279,24 @@ public record TraefikMiddleware(Map<String, String> options) {
             }
         });
         return rules;
+    }
+
+    private List<String> origins() {
+        List<String> origins = new ArrayList<>(list("headers.accesscontrolalloworiginlist"));
+        origins.removeIf(origin -> origin.startsWith("."));
+        for (String expression : list("headers.accesscontrolalloworiginlistregex")) {
+            Matcher parts = OF_DOMAIN.matcher(expression.replace("\\.", "."));
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("Panal understands only origins of a domain and its subdomains");
+            }
+            if (parts.group("some") == null) {
+                origins.add("https://" + parts.group("domain"));
+            }
+            if (parts.group("some") != null || parts.group("any") != null) {
+                origins.add("." + parts.group("domain"));
+            }
+        }
+        return origins;
     }
 
     private String ifOn(String option, String value) {

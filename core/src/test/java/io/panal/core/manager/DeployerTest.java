@@ -1,5 +1,11 @@
 package io.panal.core.manager;
 
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteRule;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.TraefikMiddleware;
+import io.panal.core.model.TraefikFiles;
+import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -463,6 +469,38 @@ class DeployerTest {
         done(update(spec("", "")));
         done(update(guarded));
         assertThat(authPorts("metrics")).containsExactly(9000);
+    }
+
+    @Test
+    void traefiksFilesGuardADeployersRouteAndAreNotTheDeployersToUseOrReplace() {
+        var files = new TraefikFiles(
+                Map.of("shop-sso", new TraefikMiddleware(Map.of("forwardauth.address", "http://login:4181"))),
+                Map.of("admin@file", RouteClaim.Router.of(Map.of("rule", "Host(`a.shop.test`) && Path(`/admin`)"), 1, false)),
+                Map.of(),
+                Map.of(),
+                Map.of("safe", new TraefikFiles.EntryPoint(443, true, false, List.of("shop-sso"), "")),
+                "",
+                false);
+        Cluster swarm = cluster.view.cluster().orElseThrow();
+        Function<String, Command> naming = secret -> new Command.UpdateCluster(
+                swarm.meta().version().index(),
+                swarm.spec().withLabels(Map.of("io.panal.https.traefik-files", secret)),
+                new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()));
+        done(secret("files", new String(Codec.JSON.write(files), UTF_8)));
+        assertThat(cluster.ask(naming.apply("shared")).toString()).contains("takes only a secret of");
+        done(naming.apply("files"));
+        String router =
+                "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.services.a.loadbalancer.server.port':'80',";
+        byAna(creation("shop_site", spec("labels", router.replace("a.shop", "b.shop") + "'traefik.http.routers.a.middlewares':'shop-sso'")));
+        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem()).contains("no service defines");
+
+        byAna(creation("shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
+        byAna(creation("shop_login", spec("", "")));
+        done(creation("login", spec("", "")));
+        assertThat(Routes.served(service("shop_web").spec(), cluster.view).routes().getFirst().rules())
+                .containsExactly(new RouteRule.ForwardAuth("login", 4181, "/", List.of()));
+        assertThat(authPorts("login")).containsExactly(4181);
+        assertThat(Routes.closed(cluster.view)).extracting(Route::name).containsExactly("a.shop.test/admin$");
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class MixedReleasesTest {
     private record Wish(String name, @Since("0.3.0") String schedule) {}
 
-    private static Change node(String name, String release) {
+    static Change node(String name, String release) {
         var said = new Node.Description(
                 name,
                 new TaskSpec.Platform("x86_64", "linux"),

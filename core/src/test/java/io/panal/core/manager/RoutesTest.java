@@ -1,5 +1,9 @@
 package io.panal.core.manager;
 
+import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.route.Routes;
+import io.panal.core.store.Batch;
+import io.panal.core.store.View;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
@@ -195,6 +199,23 @@ class RoutesTest {
 
         set(Map.of());
         assertThat(served()).isEmpty();
+    }
+
+    @Test
+    void anOlderNodeGetsNeitherNewRulesNorTraefiksFiles() {
+        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        ServiceSpec spec = FakeCluster.replicated("blog", 1, "blog", TRAEFIK.replace("\"80\"",
+                "\"80\", \"traefik.http.routers.r.middlewares\": \"p\", \"traefik.http.middlewares.p.addprefix.prefix\": \"/p\""));
+        cluster.create(spec);
+        assertThat(served()).containsExactly("a.test 1");
+
+        View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.2.0"))));
+        assertThat(Routes.served(spec, mixed).problem()).contains("0.3.0 on all nodes");
+        var naming = new Command.UpdateCluster(
+                1,
+                mixed.cluster().orElseThrow().spec().withLabels(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files")),
+                new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()));
+        assertThat(MixedReleases.refusal(naming, mixed).toString()).contains("old runs 0.2.0");
     }
 
     @Test

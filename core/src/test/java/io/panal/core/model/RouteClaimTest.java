@@ -175,6 +175,10 @@ class RouteClaimTest {
             m.a.headers.stsSeconds=9 m.a.headers.frameDeny=false                      ; [ResponseHeader[name=Strict-Transport-Security, value=max-age=9]]
             m.a.chain.middlewares=c@docker,b m.b.compress=true m.c.stripPrefix.prefixes=/x ; [StripPrefix[prefixes=[/x]], Compress[]]
             m.a.chain.middlewares=b@file m.b.compress=true                            ; no service defines the middleware b@file
+            m.a.errors.status=404,500-599 m.a.errors.service=pages                    ; []
+            m.a.errors.status=200-599 m.a.errors.service=pages                        ; may hide a page
+            m.a.buffering.maxRequestBodyBytes=9                                       ; does not understand
+            m.a.headers.allowedHosts=b.test                                           ; does not allow the host
             m.a.chain.middlewares=a                                                   ; contains itself
             m.a.redirectRegex.regex=^https?://www\\.(.+) m.a.redirectRegex.replacement=https://${1} ; host=a.test, status=302
             m.a.redirectRegex.regex=^(.*)/admin m.a.redirectRegex.replacement=$1      ; only redirects from one host to another

@@ -611,6 +611,46 @@ class HttpsIT {
     }
 
     @Test
+    void traefiksFilesGuardRoutesAfterTraefikIsGone() throws IOException {
+        String user = Commands.run("htpasswd", "-nbB", "ana", "secret").must().strip();
+        Path rules = Files.writeString(place.storage().resolve("rules.toml"), """
+                http.middlewares.password.basicAuth.users = ["%s"]
+                http.middlewares.sso.forwardAuth.address = "http://judge:8080/auth"
+                """.formatted(user));
+        docker("config create rules " + rules).must();
+        docker("service create -d --no-resolve-image --name=edge --replicas=0 --network=host"
+                        + " --mount=type=bind,src=/run,dst=/run --config=src=rules,target=/rules/a.toml traefik:v3"
+                        + " --providers.swarm --providers.file.directory=/rules --entrypoints.safe.address=:443"
+                        + " --entrypoints.safe.http.middlewares=password@file")
+                .must();
+        create("judge", "--replicas=1").must();
+        create("wiki", "-l traefik.http.routers.r.rule=Host(`wiki.test`) -l traefik.http.routers.r.middlewares=sso@file"
+                        + " -l traefik.http.services.s.loadbalancer.server.port=8080")
+                .must();
+        assertThat(panal("route preview").must()).containsPattern("wiki.test +8080 +users, auth +ok");
+
+        panal("route settings --traefik-labels").must();
+        panal("route settings --traefik-service=edge").must();
+        docker("service rm edge").must();
+        panal("route settings --traefik-labels=false").must();
+        panal("route settings --traefik-labels").must();
+
+        awaitResponse("wiki.test", "/", "needs a password");
+        Eventually.asserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana").said())
+                .contains("\"name\":\"wiki\""));
+        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").must()).contains("sign in");
+        assertThat(docker("info --format json").must()).contains("traefik-files").doesNotContain(user, "traefik-labels");
+        String secret = docker("secret ls -q -f name=panal-traefik").must().strip();
+        assertThat(secret).hasLineCount(1);
+        assertThat(docker("secret rm " + secret).err()).contains("in use by `panal route settings`");
+        assertThat(panal("route settings --traefik-file=" + rules).err()).contains("static file too");
+
+        docker("service rm wiki judge").must();
+        assertThat(panal("route settings --traefik-file=").must()).containsPattern("labels: +no");
+        assertThat(docker("secret ls").must()).doesNotContain("panal-traefik");
+    }
+
+    @Test
     void aNewLeaderFinishesTheOrderAndNobodyOrdersTwice() throws IOException {
         String leader = docker("node ls --format {{.Hostname}}={{.ManagerStatus}}")
                 .must()

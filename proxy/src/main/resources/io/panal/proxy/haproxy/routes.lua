@@ -305,7 +305,8 @@ function kinds.cors(rule, request)
     end
     local origin = header(request, "origin")
     for at = 6, #rule do
-        if rule[at] == "*" or rule[at] == origin then respond("allow-origin", rule[at]) end
+        local is_below = rule[at]:find("^%.") and origin:find("^https://[a-z0-9.-]+$") and origin:sub(-#rule[at]) == rule[at]
+        if rule[at] == "*" or rule[at] == origin or is_below then respond("allow-origin", is_below and origin or rule[at]) end
     end
     respond("allow-credentials", credentials)
     if rule[6] and rule[6] ~= "*" then kinds.response_header({ "vary", "Origin", is_added = true }, request) end

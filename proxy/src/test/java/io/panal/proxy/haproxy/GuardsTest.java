@@ -155,7 +155,11 @@ class GuardsTest {
             }
             specs.add(spec("web" + specs.size(), labels));
         }
-        RouteResolver resolver = RouteResolver.among(specs, HttpsSettings.NONE);
+        serve(specs);
+    }
+
+    private void serve(List<ServiceSpec> specs) throws Exception {
+        RouteResolver resolver = RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
         var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
         List<NetworkOrders.Balanced> balanced = specs.stream()
                 .map(spec -> new NetworkOrders.Balanced(
@@ -253,6 +257,34 @@ class GuardsTest {
         }
         assertThat(statuses(right)).containsExactly("200", "200", "200", "200", "200", "101");
         assertThat(statuses(wrong)).containsOnly(refusal);
+    }
+
+    /// Traefik 3.7.1 gives a listed origin the same headers, but `Vary` only on demand.
+    @Test
+    void aPreflightIsAnsweredBeforeThePasswordAndNeverReachesTheApplication() throws Exception {
+        Map<String, String> labels = new TreeMap<>(Map.of("traefik.enable", "true"));
+        """
+        routers.r.rule=Host(`a.test`)
+        routers.r.middlewares=c,u,p
+        services.s.loadbalancer.server.port=8080
+        middlewares.c.headers.accessControlAllowOriginList=https://o
+        middlewares.c.headers.accessControlAllowOriginListRegex=^https://.+\\.b\\.test$
+        middlewares.c.headers.accessControlAllowMethods=GET, PUT
+        middlewares.c.headers.accessControlExposeHeaders=E
+        middlewares.p.addPrefix.prefix=/p
+        """.lines().map(line -> line.split("=", 2)).forEach(pair -> labels.put("traefik.http." + pair[0], pair[1]));
+        labels.put("traefik.http.middlewares.u.basicAuth.users", users.getFirst());
+        serve(List.of(spec("web", labels)));
+
+        String preflight = "https://a.test/ -X OPTIONS -H access-control-request-method:PUT -H origin:https://";
+        assertThat(curl(preflight + "o"))
+                .contains(" 200", "allow-origin: https://o", "allow-methods: GET,PUT")
+                .doesNotContain("url", "credentials");
+        assertThat(curl(preflight + "x.b.test")).contains("allow-origin: https://x.b.test");
+        assertThat(curl(preflight + "xb.test")).contains(" 200").doesNotContain("allow-origin");
+        assertThat(status("https://a.test/ -X OPTIONS -H origin:https://o")).isEqualTo("401");
+        assertThat(curl("https://a.test/q?r -u B:año:1 -H origin:https://o"))
+                .contains("\"url\":\"/p/q?r\"", "allow-origin: https://o", "expose-headers: E", "vary: Origin");
     }
 
     @Test
