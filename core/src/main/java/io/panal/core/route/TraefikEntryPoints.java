@@ -129,7 +129,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
     }
 
     private boolean isPublic(String name) {
-        return files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key())
+        boolean goesByPorts = files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
+        return goesByPorts
                 ? find(name).anyMatch(entry -> entry.port() == 80 || entry.port() == 443)
                 : settings.traefikEntryPoints().stream().anyMatch(name::equalsIgnoreCase);
     }

@@ -629,10 +629,11 @@ class HttpsIT {
                 .must();
         assertThat(panal("route preview").must()).containsPattern("wiki.test +8080 +users, auth +ok");
 
-        panal("route settings --traefik-labels").must();
-        panal("route settings --traefik-service=edge").must();
-        docker("service rm edge").must();
+        assertThat(place.inside("a", "panal route settings --traefik-labels --traefik-from unix:///run/panal/docker.sock").must())
+                .contains("wiki.test leads to wiki");
         panal("route settings --traefik-labels=false").must();
+        assertThat(panal("route settings --traefik-service=edge").must()).containsPattern("labels: +no");
+        docker("service rm edge").must();
         panal("route settings --traefik-labels").must();
 
         awaitResponse("wiki.test", "/", "needs a password");
