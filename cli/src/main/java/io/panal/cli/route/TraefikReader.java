@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads Traefik's static and dynamic configuration. It fails if a part is out of reach, because any file can guard
-/// all routes.
+/// Reads Traefik's static and dynamic configuration. It fails if a part is out of reach, because any file can
+/// guard all routes.
 final class TraefikReader {
     static final String OPTIONS = """
             --traefik-file list   Traefik's file or directory, if it is not found: PATH, config:NAME, or PATH-IN-TRAEFIK=COPY

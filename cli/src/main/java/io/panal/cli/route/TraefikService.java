@@ -73,7 +73,7 @@ record TraefikService(JsonObject spec) {
         return options;
     }
 
-    /// By their names in lower case; also those in a script for a shell. Traefik joins the values of a repeated list.
+    /// By their names in lower case; also those in a script for a shell. Traefik joins repeated lists.
     Map<String, String> flags() {
         Map<String, String> flags = new TreeMap<>();
         String line = String.join(" ", container().texts("Command")) + " " + String.join(" ", container().texts("Args"));

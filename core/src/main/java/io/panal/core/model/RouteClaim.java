@@ -33,8 +33,7 @@ public record RouteClaim(
             boolean hasTls,
             String tlsOptions,
             boolean needsGuard) {
-        /// @param options the options, by their names in lower case
-        /// @throws NumberFormatException for a priority that is no number
+        /// @param options the options, by their names in lower case; a priority must be a number
         public static Router of(Map<String, String> options, int port, boolean needsGuard) {
             String text = options.getOrDefault("rule", "");
             var rule = new TraefikRule(text, port);

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Gives the routers of one service their rules. Methods throw `IllegalArgumentException` with the reason for which
-/// the service gets no route.
+/// Gives the routers of one service their rules. Methods throw `IllegalArgumentException` with the reason for
+/// which the service gets no route.
 final class TraefikRoutes {
     /// Also ends a chain that contains itself.
     private static final int MIDDLEWARES_MAX = 50;
