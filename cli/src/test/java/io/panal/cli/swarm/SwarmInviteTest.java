@@ -70,7 +70,7 @@ class SwarmInviteTest {
                         "(curl -sSk --noproxy '*' --pinnedpubkey 'sha256//KEY=' 'https://[fd00::1]:3000/join?SECRET' || echo exit 1) | $(command -v sudo) sh\n");
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .startsWith("To add a manager to this swarm")
-                .contains("for 1h30m,", "ports 3000 and 2377");
+                .contains("for 1h30m,", "port 3000 (tcp)");
     }
 
     @Test
