@@ -22,6 +22,9 @@ class CommandLineIT {
     private static final String INVITE =
             "  invite      Print a command that installs Panal on a fresh host and joins it\n";
 
+    private static final String WHAT_IF =
+            "  what-if     Say what happens if a node dies now, or list the single points of failure\n";
+
     private static final String REBALANCE =
             "  rebalance   Spread tasks over the nodes again, within each service's update rules\n";
     private static final String BACKUP = "  backup      Back up the swarm's state and its built images with restic\n";
@@ -219,6 +222,7 @@ class CommandLineIT {
     private static String named(String text) {
         return text.replace("  join        Join a swarm", INVITE + "  join        Join a swarm")
                 .replace("  rm          Remove one or more nodes", REBALANCE + "  rm          Remove one or more nodes")
+                .replace("  update      Update a node\n", "  update      Update a node\n" + WHAT_IF)
                 .replace("  ca          Display", BACKUP + "  ca          Display")
                 .replace("  unlock      Unlock", RESTORE + "  unlock      Unlock")
                 .replace("  update      Update a service\n", "  update      Update a service\n" + WHY)
