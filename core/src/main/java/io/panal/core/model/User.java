@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
@@ -27,8 +28,8 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             List<String> deploy,
             Grants grants,
             long tasks,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long nanoCpus,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long memoryBytes) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0") long nanoCpus,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0") long memoryBytes) {
         public Rights {
             view = List.copyOf(view);
             deploy = List.copyOf(deploy);

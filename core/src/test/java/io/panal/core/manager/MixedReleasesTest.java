@@ -1,5 +1,11 @@
 package io.panal.core.manager;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.charset.StandardCharsets;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.codec.Codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Since;
@@ -47,5 +53,17 @@ class MixedReleasesTest {
         assertThat(MixedReleases.refusal(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
                 .isEmpty();
         assertThat(MixedReleases.refusal(new Wish("job", ""), swarm("0.1.0"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fence, true", "max-unavailable, 1", "pre-stop, true", "update.max-5xx, 10%"})
+    void aNewLabelWaitsForTheLastNodeAlsoIfADeployerSetsIt(String label, String value) {
+        ServiceSpec spec = Codec.JSON.read(
+                "{\"Name\":\"db\",\"Labels\":{\"io.panal.%s\":\"%s\"},\"TaskTemplate\":{}}".formatted(label, value).getBytes(StandardCharsets.UTF_8),
+                ServiceSpec.class);
+        var command = new Command.OfUser(new Id<>("pipeline"), new Command.CreateService(new Id<>("db"), spec, ""));
+
+        assertThat(MixedReleases.refusal(command, swarm("0.3.0", "0.2.0"))).isPresent();
+        assertThat(MixedReleases.refusal(command, swarm("0.3.0", "0.3.0"))).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Certificate;
@@ -135,6 +136,7 @@ public sealed interface Command {
     }
 
     /// Returns a whole stack to a recorded release, or changes nothing.
+    @Since("0.3.0")
     record RollBackStack(String stack, int release, Deployment deployment) implements Command {}
 
     /// Spreads tasks over the nodes again.
@@ -219,6 +221,7 @@ public sealed interface Command {
 
     /// @param address the leader chooses its router id
     /// @param foreignRouterIds those of the hosts' own keepalived
+    @Since("0.3.0")
     record AddAddress(MovingAddress address, List<Integer> foreignRouterIds) implements Command {
         public AddAddress {
             foreignRouterIds = List.copyOf(foreignRouterIds);
@@ -245,7 +248,7 @@ public sealed interface Command {
     /// Stores the authority; if there is one, only adds the hosts to it.
     ///
     /// @param replaced the certificate of an authority that gives way to this one, and passes its hosts on
-    record PutUserAuthority(UserAuthority authority, Optional<String> replaced) implements Command {}
+    record PutUserAuthority(UserAuthority authority, @Since("0.3.0") Optional<String> replaced) implements Command {}
 
     /// A command of a user who is no administrator. The leader judges it by the state that it would change.
     record OfUser(Id<User> user, Command command) implements Command {}

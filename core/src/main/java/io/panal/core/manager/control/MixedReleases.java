@@ -1,5 +1,8 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.setting.Setting;
+import io.panal.core.model.Label;
+import java.util.List;
 import io.panal.core.codec.Release;
 import io.panal.core.fence.Fences;
 import io.panal.core.model.Cluster;
@@ -10,6 +13,10 @@ import java.util.Optional;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
 public final class MixedReleases {
+    /// A leader or a node of 0.2.0 would pass over these, and so break their promise.
+    private static final List<Setting<?>> NEW_LABELS =
+            List.of(Label.MAX_UNAVAILABLE, Label.PRE_STOP, Label.UPDATE_MAX_5XX, Label.BACKUP_CHECK_ANYWHERE);
+
     private MixedReleases() {}
 
     /// The manager that received the request calls this, because an older leader would ignore the fields that it
@@ -21,7 +28,7 @@ public final class MixedReleases {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
                 .or(() -> spec(command)
-                        .filter(spec -> spec.isFenced() || StandbyChecks.hasStandby(spec))
+                        .filter(MixedReleases::hasNewLabel)
                         .map(_ -> Fences.RELEASE))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
@@ -46,8 +53,15 @@ public final class MixedReleases {
         return switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update -> Optional.of(update.spec());
+            case Command.OfUser wrapped -> spec(wrapped.command());
             default -> Optional.empty();
         };
+    }
+
+    private static boolean hasNewLabel(ServiceSpec spec) {
+        return spec.isFenced()
+                || StandbyChecks.hasStandby(spec)
+                || NEW_LABELS.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
     }
 
     private static String release(Node node) {
