@@ -1,11 +1,14 @@
 """The part `upgrade`: a swarm of the former release gets this one, node by node and under load.
 
 Three managers and a worker run on this host's kernel. The worker has PostgreSQL and, in a directory, its backups. On each node a writer
-finds the database by its name for each row, and a stranger asks each node for pages.
+finds the database by its name for each row, and a stranger asks each node for pages, at published ports and at a route. A deployer has a key,
+one service sleeps, and another has labels that only the former release takes.
 """
 import contextlib
 import http.client
 import json
+import socket
+import ssl
 import threading
 import time
 
@@ -14,7 +17,14 @@ from servers import MIRROR, STRANGER, WORK, Server, each, eventually, expect, ru
 
 SERVERS = *MANAGERS, WORKER = [Server(number, is_virtual=False) for number in (6, 7, 8, 9)]
 FORMER = WORK / "former.deb"
-PORTS = 80, 81
+ROOT, CLIENT = WORK / "routes.pem", WORK / "deployer"
+PORTS = 8080, 81, 443
+# Services, each with a label that has no effect, and with the option that sets it.
+WRONG_LABELS = {
+    "shop_misspelt": ("io.panel.https.compress", "--label {}=true"),
+    "shop_misplaced": ("io.panal.scale.max", "--container-label {}=3"),
+    "shop_unsaved": ("io.panal.backups.to", "--mount source=unsaved,target=/data,volume-label={}=backups"),
+}
 STACK = f"""
 services:
   db:
@@ -25,17 +35,25 @@ services:
       placement: {{constraints: [node.hostname == {WORKER.name}]}}
   web:
     image: nginx
-    ports: ["80:80"]
+    ports: ["8080:80"]
     deploy: {{mode: global}}
   changing:
     image: nginx
     ports: ["81:80"]
     deploy:
       replicas: 4
+      labels: {{io.panal.https: "shop.test:80"}}
       update_config: {{order: start-first, parallelism: 2, monitor: 1s}}
 volumes:
   db:
     labels: {{io.panal.backup.to: backups}}
+"""
+SLEEPER = """
+services:
+  web:
+    image: nginx
+    deploy:
+      labels: {io.panal.https: "blog.test:80", io.panal.scale.min: "0", io.panal.scale.max: "2", io.panal.scale.requests: "20", io.panal.scale.idle: 10s}
 """
 # It tries each row once. Debian's psql in /usr/bin is a slow script.
 WRITER = """
@@ -52,6 +70,19 @@ exec sleep infinity
 """
 
 
+def visit(server, port, name="shop.test"):
+    """Fails unless nginx answers; at a route, with a certificate of the authority that the former release has made."""
+    try:
+        with contextlib.closing(http.client.HTTPConnection(name)) as connection:
+            connection.sock = socket.create_connection((server.address, port), 20, (STRANGER, 0))
+            if port == 443:
+                connection.sock = ssl.create_default_context(cafile=ROOT).wrap_socket(connection.sock, server_hostname=name)
+            connection.request("GET", "/")
+            expect(b"nginx" in (answer := connection.getresponse()).read() and answer.status == 200, f"status {answer.status}")
+    except OSError as failure:
+        expect(False, f"{name}: {failure!r}")
+
+
 class Visitor(threading.Thread):
     """Asks one server for pages, each once and on a new connection."""
 
@@ -63,9 +94,7 @@ class Visitor(threading.Thread):
         while self.is_wanted:
             port, began = PORTS[len(self.seconds) % len(PORTS)], time.monotonic()
             try:
-                with contextlib.closing(http.client.HTTPConnection(self.server.address, port, 20, (STRANGER, 0))) as connection:
-                    connection.request("GET", "/")
-                    expect(b"nginx" in (answer := connection.getresponse()).read() and answer.status == 200, f"status {answer.status}")
+                visit(self.server, port)
             except Exception as failure:
                 self.failures.append(f"{time.strftime('%H:%M:%S')} {self.server.name}:{port} {failure!r}")
             self.seconds.append(time.monotonic() - began)
@@ -146,7 +175,49 @@ def deploy():
     ask("create table if not exists rows (name text primary key)")
     first.docker("service create -q --name shop_writer --mode global --network shop_default --hostname {{.Node.Hostname}} "
                  "--mount type=bind,source=/srv/writer,target=/out --entrypoint bash postgres /out/write")
-    eventually(lambda: same(len(containers()), 1 + 4 + 2 * len(SERVERS), "the containers"), 120)
+    for service, (label, option) in WRONG_LABELS.items():
+        first.docker(f"service create -d --name {service} {option.format(label)} nginx")
+    eventually(lambda: same(len(containers()), 1 + 4 + 2 * len(SERVERS) + len(WRONG_LABELS), "the containers"), 120)
+    ROOT.write_text(first.panal("route ca"))
+    each(SERVERS, lambda server: eventually(lambda: visit(server, 443), 60))
+    first.panal("user add writer --deploy blog --names blog.test >writer.zip")
+    run("sh", "-c", 'base64 -d | docker --config "$0" context import writer -', CLIENT, input=first.sh("base64 writer.zip"))
+    eventually(lambda: deployer("stack deploy -d -c - blog", input=SLEEPER), 60)
+
+
+def deployer(line, **options):
+    return run("docker", "--config", CLIENT, "--context", "writer", *line.split(), **options)
+
+
+def wait_for_sleep():
+    eventually(lambda: same(deployer("service ls --format {{.Name}}={{.Replicas}}"), "blog_web=0/0", "what the deployer sees"), 120)
+    eventually(lambda: same(containers("blog_"), set(), "the containers of the sleeping service"), 60)
+
+
+def wake(server):
+    """One request, which is not repeated."""
+    wait_for_sleep()
+    visit(server, 443, "blog.test")
+
+
+def check_refusals(asked):
+    """What a node of the former release would pass over."""
+    for line in ("service update -d --label-add io.panal.max-unavailable=1 shop_changing", "user update writer --max-cpus 2",
+                 "service update -d --label-add io.panal.fence=true shop_db"):
+        said = asked.sh(f"panal {line}", fails=True)
+        expect("upgrade it first" in said, f"panal {line}: {said}")
+
+
+def check_wrong_labels(manager):
+    """They are named and refused, and yet their services get new tasks."""
+    said = manager.panal("doctor || :")
+    for service, (label, option) in WRONG_LABELS.items():
+        expect(any(service in line and label in line for line in said.splitlines()), f"panal doctor does not name {label}: {said}")
+        expect(label in manager.docker(f"service create -d {option.format(label)} nginx", fails=True), f"{label} is not refused by its name")
+        before = containers(service)
+        each(SERVERS, lambda server: server.sh(f"docker ps -q -f name={service} | xargs -r docker kill"))
+        eventually(lambda: same(len(containers(service) - before), 1, f"the new tasks of {service}"), 60)
+        manager.docker(f"service rm {service}")
 
 
 @contextlib.contextmanager
@@ -189,8 +260,9 @@ def update_service(asked, round):
     """`asked` has another release than the leader, and forwards the request and the question of `panal doctor`."""
     asked.docker(f"service update -q --env-add ROUND={round} shop_changing", timeout=300)
     eventually(lambda: same([f"ROUND={round}" in each for each in containers("shop_changing")], [True] * 4, "the updated containers"), 120)
-    eventually(lambda: is_healthy(asked), 120)
-    say(f"  updated a service through {asked.name}")
+    eventually(lambda: is_healthy(asked, "WRONG  labels: "), 120)
+    wake(asked)
+    say(f"  updated a service and woke another through {asked.name}")
 
 
 def upgrade_nodes(version):
@@ -200,6 +272,7 @@ def upgrade_nodes(version):
     install_newer(second, version)
     elect([first])
     update_service(second, 1)
+    check_refusals(second)
     install_newer(first, version)
     elect([first, second])
     elect([third])
@@ -212,11 +285,11 @@ def upgrade_nodes(version):
     return mixed
 
 
-def is_healthy(server):
+def is_healthy(server, *expected):
     """The servers have this host's clock and Debian's runc, which no upgrade of Panal changes."""
     said = server.panal("doctor || :").splitlines()
     expect("ok     daemon" in said, f"panal doctor has not examined {server.name}: {said}")
-    same([line for line in said if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc "))],
+    same([line for line in said if not line.startswith(("ok ", " ", "WRONG  clock: the clock is not synchronised", "WRONG  programs: runc ", *expected))],
          [], f"what panal doctor finds on {server.name}")
 
 
@@ -224,6 +297,7 @@ def upgrade():
     former, version = version_of(FORMER), version_of(WORK / repository.PACKAGE)
     create_swarm()
     deploy()
+    wait_for_sleep()
     say(f"  a swarm of {former} runs")
     lasting = containers() - containers("shop_changing")
     visitors = [Visitor(server) for server in SERVERS]
@@ -248,6 +322,11 @@ def upgrade():
     same(sorted(lasting - containers()), [], "the containers that have ended")
 
     manager = leader()
+    wake(WORKER)
+    deployer("stack deploy -d -c - blog", input=SLEEPER)
+    deployer("service rm shop_web", fails=True)
+    check_wrong_labels(manager)
+    say("  the deployer's key works, the sleeping service wakes, and wrong labels are named")
     listed = manager.panal("volume snapshots shop_db")
     expect(all(snapshot in listed for snapshot in snapshots), f"not all of the snapshots {snapshots} are listed: {listed}")
     manager.panal(f"volume restore shop_db {snapshots[0]}")
