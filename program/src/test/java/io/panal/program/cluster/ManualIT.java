@@ -108,11 +108,18 @@ class ManualIT {
 
     @Test
     @Order(2)
-    void theShopHasAProvenBackupAnAlertAndAPipeline() throws IOException {
+    void theShopHasAProvenBackupAnAlertAndAPipelineAndSurvivesAServer() throws IOException {
         messages.clear();
+        follow("start/production.md", () -> {
+            assertThatTheShopIsReady();
+            awaitFreshStandby("shop_db");
+            place.machine("kill", "server-3").must();
+        });
 
-        follow("start/production.md");
+        assertThat(manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db")).isNotEqualTo("server-3");
+    }
 
+    private void assertThatTheShopIsReady() {
         assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
                 .contains("shop_db")
                 .doesNotContain("Never");
@@ -127,25 +134,32 @@ class ManualIT {
     void aStandbyTakesOverAndTheLastRowIsRescued() throws IOException {
         follow(
                 "guides/standby.md",
-                this::awaitFreshStandby,
+                () -> awaitFreshStandby("till_db"),
                 () -> place.machine("kill", "server-3").must(),
                 () -> place.machine("start", "server-3").must());
         Eventually.asserted(() -> assertThat(manager("volume", "ls", "-q")).isEmpty());
     }
 
-    private void awaitFreshStandby() {
-        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", "till_db").equals("server-3")) {
-            manager("volume", "move", "till_db", "server-3");
+    private void awaitFreshStandby(String volume) {
+        moveToLastServer(volume);
+        place.awaitStandby(FIRST, volume);
+    }
+
+    private void moveToLastServer(String volume) {
+        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", volume).equals("server-3")) {
+            manager("volume", "move", volume, "server-3");
         }
-        place.awaitStandby(FIRST, "till_db");
     }
 
     @Test
     @Order(3)
-    void theShopSurvivesTheLossOfItsDatabasesServer() throws IOException {
-        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db").equals("server-3")) {
-            manager("volume", "move", "shop_db", "server-3");
-        }
+    void aShopWithoutAStandbyIsRestoredAfterTheLossOfItsDatabasesServer() throws IOException {
+        place.machine("start", "server-3").must();
+        String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
+        place.inside(FIRST, withoutStandby, Duration.ofMinutes(5)).must();
+        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}").lines())
+                .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
+        moveToLastServer("shop_db");
         place.machine("kill", "server-3").must();
 
         follow("guides/lost-node.md");
@@ -208,6 +222,7 @@ class ManualIT {
                 .replaceAll(address -> place.address("server-" + address.group(1)))
                 .replace("RESTIC_REPOSITORY=s3:https://s3.example.com/backups", repository)
                 .replaceFirst("https://(chat|watch)\\.example\\.com/", hooks)
+                .replace("10.0.0.10", place.host().replaceFirst("\\d+$", "10"))
                 .replace("YOUR_PASSWORD", UUID.randomUUID().toString())
                 .replace("postgres:15", "postgres");
     }
