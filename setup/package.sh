@@ -116,8 +116,12 @@ ln -s panal "$home/docker-machine"
 [ -z "$commit" ] || echo "$commit" >"$home/commit"
 cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$home/"
 # Natives of other systems and processors, which nobody here can load, and Netty's OpenSSL, for Java's own TLS is used.
+# Also packages that no class outside them calls.
 for jar in "$home"/lib/*.jar; do
-    zip -q -d "$jar" '*.dll' '*.jnilib' '*.dylib' '*netty_tcnative*' '*.proto' 'META-INF/maven/*' "$foreign" >/dev/null || [ $? -eq 12 ] || fail "cannot rewrite $jar"
+    zip -q -d "$jar" '*.dll' '*.jnilib' '*.dylib' '*netty_tcnative*' '*.proto' 'META-INF/maven/*' "$foreign" \
+        '*/netty/resolver/dns/*' '*/netty/handler/codec/dns/*' '*/netty/handler/codec/spdy/*' '*/netty/channel/kqueue/*' \
+        '*/netty/handler/pcap/*' '*/netty/handler/traffic/*' '*/google/protobuf/compiler/*' '*/codahale/metrics/*' \
+        >/dev/null || [ $? -eq 12 ] || fail "cannot rewrite $jar"
 done
 
 # Of Google's common messages gRPC has use for its own errors alone.
