@@ -64,7 +64,7 @@ public final class MixedReleases {
                 || NEW_LABELS.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
     }
 
-    private static String release(Node node) {
+    public static String release(Node node) {
         return node.description().map(said -> said.engine().engineVersion()).orElse(Release.CURRENT);
     }
 
