@@ -83,7 +83,7 @@ public record CarryCalls(Carrier local, Managers swarm) {
     }
 
     private Carrier.Response ask(Node node, Optional<Carrier.Carry> request) throws InterruptedException {
-        String release = MixedReleases.release(node);
+        String release = node.release();
         if (Release.isOlder(release, RELEASE)) {
             return Carrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
         }
