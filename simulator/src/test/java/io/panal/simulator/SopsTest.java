@@ -1,5 +1,6 @@
 package io.panal.simulator;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -38,6 +39,9 @@ class SopsTest {
     @BeforeAll
     static void install() throws Exception {
         if (!Files.exists(PROGRAMS.resolve("sops"))) {
+            assumeTrue(
+                    new ProcessBuilder("sh", "-c", "command -v micromamba").start().waitFor() == 0,
+                    "Debian has no sops, and this host has no micromamba to fetch it");
             run("micromamba create -qy -p %s -c conda-forge go-sops=3.13.1 age".formatted(PROGRAMS.getParent()));
         }
     }

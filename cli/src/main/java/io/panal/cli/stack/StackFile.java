@@ -34,7 +34,6 @@ record StackFile(ReadResult.Read read, FileSource disk) {
 
     /// @throws CommandFailure with each problem and its position
     static StackFile read(Arguments given, Session session) throws CommandFailure {
-        FileSource disk = new SopsFiles(new DiskFiles(session.in()), session);
         List<String> files = new ArrayList<>(given.all("file"));
         files.addAll(given.all("compose-file"));
         var request = new Request(
@@ -44,6 +43,11 @@ record StackFile(ReadResult.Read read, FileSource disk) {
                 given.all("profile"),
                 given.operands().stream().findFirst(),
                 new TreeMap<>(session.environment()));
+        return read(request, session);
+    }
+
+    private static StackFile read(Request request, Session session) throws CommandFailure {
+        FileSource disk = new SopsFiles(new DiskFiles(session.in()), session);
         return switch (Projects.read(request, disk)) {
             case ReadResult.Read read -> {
                 session.hidden().except(read.project().text("name").stream().toList());
@@ -59,13 +63,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     static ReadResult.Read read(String file, Optional<String> stack, Session session) throws CommandFailure {
         String directory = Path.of("").toAbsolutePath().toString();
         var request = new Request(directory, List.of(file), List.of(), List.of("*"), stack, new TreeMap<>(session.environment()));
-        return switch (Projects.read(request, new DiskFiles(session.in()))) {
-            case ReadResult.Read read -> {
-                warn(session, read.remarks());
-                yield read;
-            }
-            case ReadResult.Refused(List<Problem> problems) -> throw refused(problems);
-        };
+        return read(request, session).read();
     }
 
     /// The objects that the stack needs.
