@@ -119,8 +119,7 @@ public final class Cli {
         return exitCode;
     }
 
-    private int attempt(List<String> words, Map<String, String> environment, Streams streams)
-            throws CommandFailure {
+    private int attempt(List<String> words, Map<String, String> environment, Streams streams) throws CommandFailure {
         if (isHelp(words)) {
             streams.out().print(commandLine.rootHelp());
             return 0;

@@ -262,7 +262,11 @@ public final class Daemon {
                             proxy,
                             taskImages,
                             new VolumeKeeper(
-                                    keeping, backups, here.node(), new TaskTrials(containers, taskImages, here), carrier),
+                                    keeping,
+                                    backups,
+                                    here.node(),
+                                    new TaskTrials(containers, taskImages, here),
+                                    carrier),
                             here,
                             agent),
                     new NodeStreams(

@@ -1,7 +1,7 @@
 package io.panal.simulator;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,14 +40,18 @@ class SopsTest {
     static void install() throws Exception {
         if (!Files.exists(PROGRAMS.resolve("sops"))) {
             assumeTrue(
-                    new ProcessBuilder("sh", "-c", "command -v micromamba").start().waitFor() == 0,
+                    new ProcessBuilder("sh", "-c", "command -v micromamba")
+                                    .start()
+                                    .waitFor()
+                            == 0,
                     "Debian has no sops, and this host has no micromamba to fetch it");
             run("micromamba create -qy -p %s -c conda-forge go-sops=3.13.1 age".formatted(PROGRAMS.getParent()));
         }
     }
 
     private static String run(String command) throws Exception {
-        Process process = new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
+        Process process =
+                new ProcessBuilder(command.split(" ")).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(printed).isZero();
         return printed;
@@ -66,7 +70,8 @@ class SopsTest {
 
     private List<String> secrets() {
         return swarm.view().secrets().all().stream()
-                .map(secret -> new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1))
+                .map(secret ->
+                        new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1))
                 .toList();
     }
 
@@ -96,7 +101,9 @@ class SopsTest {
         Path key = encrypt("key", "dotenv", "PASSWORD='hush#$\"1'\nGONE=hush-2\nDATABASE=shop\n");
         Files.writeString(key, Files.readString(key).replace("\n", "\r\n"));
 
-        assertThat(stack(0, "deploy", compose)).contains("Creating service shop_web").doesNotContain("hush");
+        assertThat(stack(0, "deploy", compose))
+                .contains("Creating service shop_web")
+                .doesNotContain("hush");
         assertThat(client.expect(0, "service inspect shop_web"))
                 .contains("PASSWORD=hush#$\\\"1", "\"hush-b\"", "u:Z7")
                 .doesNotContain("sops_");
@@ -181,6 +188,7 @@ class SopsTest {
         assertThat(stack(0, "deploy -d", compose)).doesNotContain("sops");
         assertThat(secrets()).containsOnly(encrypted);
         assertThat(client.expect(0, "service inspect shop_web")).contains("A=ENC[");
-        assertThat(stack(0, "diff", compose.replace("true, x-sops: keep", "true"))).contains("a mount does not decrypt");
+        assertThat(stack(0, "diff", compose.replace("true, x-sops: keep", "true")))
+                .contains("a mount does not decrypt");
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.panal.cli.Cli;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;

@@ -1,9 +1,9 @@
 package io.panal.simulator;
 
-import io.panal.client.stack.TypedFile;
-import io.panal.client.stack.StackEditing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.client.stack.StackEditing;
+import io.panal.client.stack.TypedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,12 @@ class StackExportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10.9.0., 10.8.0., Subnet", "10.9.0.7, 10.9.0.8, Gateway", "128/25, 192/26, IPRange", "30000:, 30001:, ports"})
+    @CsvSource({
+        "10.9.0., 10.8.0., Subnet",
+        "10.9.0.7, 10.9.0.8, Gateway",
+        "128/25, 192/26, IPRange",
+        "30000:, 30001:, ports"
+    })
     void theDiffNoticesOtherAddresses(String written, String edited, String word) throws IOException {
         assertThat(diff(1, export(SHOP).replace(written, edited))).contains(word);
     }
@@ -111,7 +116,9 @@ class StackExportTest {
     void whatAFileCannotSayFailsTheExport() {
         client.expect(0, "service create -d --name job --mode replicated-job --replicas 3 --max-concurrent 2 web");
 
-        assertThat(client.expect(1, "stack export job")).contains("MaxConcurrent: 2").doesNotContain("services:");
+        assertThat(client.expect(1, "stack export job"))
+                .contains("MaxConcurrent: 2")
+                .doesNotContain("services:");
         assertThat(client.expect(1, "stack export --force job")).contains("MaxConcurrent: 2", "services:");
     }
 

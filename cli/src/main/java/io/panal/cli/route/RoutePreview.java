@@ -1,8 +1,5 @@
 package io.panal.cli.route;
 
-import java.util.TreeMap;
-import io.panal.core.model.TraefikFiles;
-
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
@@ -15,6 +12,7 @@ import io.panal.core.model.Label;
 import io.panal.core.model.Route;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
 import io.panal.core.route.RouteResolver;
 import io.panal.core.setting.LabelError;
 import java.io.IOException;
@@ -23,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 final class RoutePreview implements Subcommand.Action {
@@ -51,7 +50,10 @@ final class RoutePreview implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean isOfFiles = arguments.has("compose-file");
         Map<String, String> labels = RouteSettings.changed(
-                isOfFiles ? Map.of() : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"), arguments);
+                isOfFiles
+                        ? Map.of()
+                        : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"),
+                arguments);
         labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), "true");
         var settings = new HttpsSettings(labels);
         Optional<String> refusal =
@@ -76,9 +78,12 @@ final class RoutePreview implements Subcommand.Action {
         for (ServiceSpec spec : services) {
             RouteClaim claim = resolver.resolve(spec, List.of());
             rows.addAll(rows(spec.name(), claim, owners));
-            claim.warnings().forEach(text -> warnings.computeIfAbsent(text, _ -> new ArrayList<>()).add(spec.name()));
+            claim.warnings()
+                    .forEach(text -> warnings.computeIfAbsent(text, _ -> new ArrayList<>())
+                            .add(spec.name()));
         }
-        warnings.forEach((text, names) -> session.err().println("Warning: %s (%s)".formatted(text, String.join(", ", names))));
+        warnings.forEach((text, names) ->
+                session.err().println("Warning: %s (%s)".formatted(text, String.join(", ", names))));
         if (!files.knowsEntryPoints()) {
             session.err().println(TraefikReader.NO_ENTRY_POINTS);
         }

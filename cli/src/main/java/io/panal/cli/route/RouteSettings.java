@@ -1,24 +1,22 @@
 package io.panal.cli.route;
 
-import io.panal.client.engine.RefusedException;
-import io.panal.client.engine.HttpConnection;
-import io.panal.client.engine.DaemonAddress;
-import io.panal.client.engine.EngineClient;
-import io.panal.core.codec.Release;
-import io.panal.core.model.TraefikFiles;
-import java.util.Optional;
-import java.util.UUID;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.access.Operation;
+import io.panal.core.codec.Release;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
+import io.panal.core.model.TraefikFiles;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -27,7 +25,9 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,8 +120,10 @@ final class RouteSettings implements Subcommand.Action {
     /// Files that are stored stay until the user names others, because Traefik may be gone by now.
     private static Optional<TraefikFiles> traefikFiles(HttpsSettings settings, Arguments arguments, Session session)
             throws CommandFailure, IOException {
-        boolean isFirst = arguments.isOn("traefik-labels") && settings.traefikSecret().isEmpty();
-        if (!isFirst && Stream.of("traefik-file", "traefik-from", "traefik-service").noneMatch(arguments::has)) {
+        boolean isFirst =
+                arguments.isOn("traefik-labels") && settings.traefikSecret().isEmpty();
+        if (!isFirst
+                && Stream.of("traefik-file", "traefik-from", "traefik-service").noneMatch(arguments::has)) {
             return Optional.empty();
         }
         Optional<TraefikFiles> files;
@@ -146,14 +148,17 @@ final class RouteSettings implements Subcommand.Action {
     /// The swarm changes from one secret to the next in one step.
     ///
     /// @param labels gets the name of the new secret
-    private static void store(JsonObject swarm, Map<String, String> labels, Optional<TraefikFiles> files, EngineClient engine)
+    private static void store(
+            JsonObject swarm, Map<String, String> labels, Optional<TraefikFiles> files, EngineClient engine)
             throws CommandFailure, IOException {
         var previous = new HttpsSettings(swarm.strings("Spec.Labels"));
         // A digest in the name would let its readers guess at the content.
         String secret = SECRET_PREFIX + UUID.randomUUID().toString().substring(0, 8);
         if (files.isPresent()) {
             requireRelease(engine);
-            engine.post(Operation.SECRET_CREATE, Map.of("Name", secret, "Data", files.get().secretData()));
+            engine.post(
+                    Operation.SECRET_CREATE,
+                    Map.of("Name", secret, "Data", files.get().secretData()));
             boolean isOn = new HttpsSettings(labels).readsTraefikLabels();
             labels.put(Label.HTTPS_TRAEFIK_FILES.key(), secret);
             switchTraefik(labels, isOn);
@@ -164,14 +169,17 @@ final class RouteSettings implements Subcommand.Action {
         try {
             engine.post(
                     RequestPath.of(Operation.SWARM_UPDATE).with("version", swarm.number("Version.Index")),
-                    swarm.tree("Spec").put("Labels", new TreeMap<String, @Nullable Object>(labels)).map());
+                    swarm.tree("Spec")
+                            .put("Labels", new TreeMap<String, @Nullable Object>(labels))
+                            .map());
         } catch (RefusedException refused) {
             if (files.isPresent()) {
                 engine.delete(Operation.SECRET_REMOVE, secret);
             }
             throw refused;
         }
-        Optional<String> replaced = previous.traefikSecret().filter(name -> name.startsWith(SECRET_PREFIX) && !labels.containsValue(name));
+        Optional<String> replaced =
+                previous.traefikSecret().filter(name -> name.startsWith(SECRET_PREFIX) && !labels.containsValue(name));
         if (replaced.isPresent()) {
             engine.delete(Operation.SECRET_REMOVE, replaced.get());
         }
@@ -182,8 +190,9 @@ final class RouteSettings implements Subcommand.Action {
         for (JsonObject node : engine.list(Operation.NODE_LIST)) {
             String release = node.text("Description.Engine.EngineVersion");
             if (!release.isEmpty() && Release.isOlder(release, TraefikFiles.RELEASE)) {
-                throw CommandFailure.because("Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
-                        .formatted(TraefikFiles.RELEASE, node.text("Description.Hostname"), release));
+                throw CommandFailure.because(
+                        "Traefik's files need Panal %s on all nodes, and %s runs %s: upgrade it first"
+                                .formatted(TraefikFiles.RELEASE, node.text("Description.Hostname"), release));
             }
         }
     }

@@ -32,7 +32,9 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
-                engine.list(Operation.SERVICE_LIST).stream().map(service -> service.tree("Spec")).toList(),
+                engine.list(Operation.SERVICE_LIST).stream()
+                        .map(service -> service.tree("Spec"))
+                        .toList(),
                 Optional.of(engine),
                 address.place() instanceof DaemonAddress.Place.Unix);
     }
@@ -45,26 +47,36 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         for (String written : files) {
             String[] parts = written.split("=", 2);
             String file = parts[parts.length - 1];
-            String stem = file.replaceAll(".*/|\\.[^./]*$", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-            Optional<String> ofFile = stem.matches("-.*|(docker-)?(compose|stack)") ? Optional.empty() : Optional.of(stem);
+            String stem = file.replaceAll(".*/|\\.[^./]*$", "")
+                    .toLowerCase(Locale.ROOT)
+                    .replaceAll("[^a-z0-9]+", "-");
+            Optional<String> ofFile =
+                    stem.matches("-.*|(docker-)?(compose|stack)") ? Optional.empty() : Optional.of(stem);
             JsonObject project = JsonObject.of(TraefikDocument.plain(
                     StackCommands.project(file, parts.length == 2 ? Optional.of(parts[0]) : ofFile, session)));
-            project.tree("services").map().forEach((name, service) -> services.add(ofCompose(name, JsonObject.of(service), project)));
+            project.tree("services")
+                    .map()
+                    .forEach((name, service) -> services.add(ofCompose(name, JsonObject.of(service), project)));
         }
         if (services.stream().map(service -> service.text("Name")).distinct().count() < services.size()) {
-            throw CommandFailure.because("two files have the same stack and service: name their stacks, as in -c STACK=FILE");
+            throw CommandFailure.because(
+                    "two files have the same stack and service: name their stacks, as in -c STACK=FILE");
         }
         return new ServiceSource(services, Optional.empty(), true);
     }
 
     /// By name, and with few fields, because another engine may have some that Panal refuses.
     List<ServiceSpec> specs() {
-        return services.stream().map(ServiceSource::spec).sorted(Comparator.comparing(ServiceSpec::name)).toList();
+        return services.stream()
+                .map(ServiceSource::spec)
+                .sorted(Comparator.comparing(ServiceSpec::name))
+                .toList();
     }
 
     static ServiceSpec spec(JsonObject service) {
         JsonObject spec = JsonObject.empty();
-        List.of("Name", "Labels", "Mode", "Networks", "EndpointSpec").forEach(field -> spec.put(field, service.at(field)));
+        List.of("Name", "Labels", "Mode", "Networks", "EndpointSpec")
+                .forEach(field -> spec.put(field, service.at(field)));
         spec.make("TaskTemplate")
                 .put("Networks", service.at("TaskTemplate.Networks"))
                 .make("ContainerSpec")
@@ -76,13 +88,22 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         JsonObject spec = JsonObject.empty()
                 .put("Name", project.text("name") + "_" + name)
                 .put("Labels", service.tree("deploy.labels").put(StackPlan.LABEL, project.text("name")))
-                .put("Mode", service.text("deploy.mode").equals("global")
-                        ? Map.of("Global", Map.of())
-                        : Map.of("Replicated", Map.of("Replicas", number(service.text("deploy.replicas")))));
-        spec.make("EndpointSpec").put("Ports", service.trees("ports").stream()
-                .filter(port -> List.of("", "tcp").contains(port.text("protocol")))
-                .map(port -> Map.of("TargetPort", number(port.text("target")), "PublishedPort", number(port.text("published"))))
-                .toList());
+                .put(
+                        "Mode",
+                        service.text("deploy.mode").equals("global")
+                                ? Map.of("Global", Map.of())
+                                : Map.of("Replicated", Map.of("Replicas", number(service.text("deploy.replicas")))));
+        spec.make("EndpointSpec")
+                .put(
+                        "Ports",
+                        service.trees("ports").stream()
+                                .filter(port -> List.of("", "tcp").contains(port.text("protocol")))
+                                .map(port -> Map.of(
+                                        "TargetPort",
+                                        number(port.text("target")),
+                                        "PublishedPort",
+                                        number(port.text("published"))))
+                                .toList());
         List<Map<String, Object>> networks = new ArrayList<>();
         service.tree("networks").map().forEach((key, attachment) -> {
             List<String> aliases = new ArrayList<>(JsonObject.of(attachment).texts("aliases"));
@@ -97,7 +118,11 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
                 .put("Dir", service.text("working_dir"))
                 .put("Command", service.at("entrypoint"))
                 .put("Args", service.at("command"))
-                .put("Env", service.strings("environment").entrySet().stream().map(String::valueOf).toList())
+                .put(
+                        "Env",
+                        service.strings("environment").entrySet().stream()
+                                .map(String::valueOf)
+                                .toList())
                 .put("Mounts", mounts(service, project));
         return spec;
     }
@@ -110,11 +135,16 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
         Map.of("config", "/", "secret", "/run/secrets").forEach((kind, directory) -> {
             for (JsonObject use : service.trees(kind + "s")) {
                 JsonObject file = definition(project, kind + "s", use.text("source"));
-                String target = Path.of(directory).resolve(use.text(use.has("target") ? "target" : "source")).toString();
+                String target = Path.of(directory)
+                        .resolve(use.text(use.has("target") ? "target" : "source"))
+                        .toString();
                 if (file.has("content")) {
                     mounts.add(mount(TEXT, file.text("content"), target));
                 } else {
-                    mounts.add(file.has("file") ? mount("bind", file.text("file"), target) : mount(kind, use.text("source"), target));
+                    mounts.add(
+                            file.has("file")
+                                    ? mount("bind", file.text("file"), target)
+                                    : mount(kind, use.text("source"), target));
                 }
             }
         });

@@ -25,9 +25,11 @@ import tools.jackson.dataformat.toml.TomlMapper;
 record TraefikDocument(String name, String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*env\\s+[\"`](\\w+)[\"`]\\s*}}");
     /// The name of a config need not tell its format.
-    private static final Pattern TABLE = Pattern.compile("(?im)^(\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]|(http|tls|entrypoints|providers)[\\w.-]*\\s*=)");
+    private static final Pattern TABLE = Pattern.compile(
+            "(?im)^(\\s*\\[\\[?(http|tls|tcp|udp|entrypoints|providers)[.\\]]|(http|tls|entrypoints|providers)[\\w.-]*\\s*=)");
     /// Go runs a template before anybody sees its comments.
-    private static final Pattern CONTROL = Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
+    private static final Pattern CONTROL =
+            Pattern.compile("\\{\\{-?\\s*(if|range|with|define|block|template|end)\\b|\\{\\{-|-}}");
 
     /// The content, with its keys in lower case.
     ///
@@ -36,13 +38,16 @@ record TraefikDocument(String name, String text) {
         var expanded = new StringBuilder();
         List<String> lines = text.lines().toList();
         for (int at = 0; at < lines.size(); at++) {
-            expanded.append(expand(lines.get(at), name + ":" + (at + 1), environment)).append('\n');
+            expanded.append(expand(lines.get(at), name + ":" + (at + 1), environment))
+                    .append('\n');
         }
         try {
-            boolean isToml = name.endsWith(".toml") || (!name.matches(".*\\.ya?ml") && TABLE.matcher(text).find());
-            return JsonObject.of(lowered(isToml
-                    ? new TomlMapper().readValue(expanded.toString(), Map.class)
-                    : plain(Projects.yaml(name, expanded.toString()))));
+            boolean isToml = name.endsWith(".toml")
+                    || (!name.matches(".*\\.ya?ml") && TABLE.matcher(text).find());
+            return JsonObject.of(lowered(
+                    isToml
+                            ? new TomlMapper().readValue(expanded.toString(), Map.class)
+                            : plain(Projects.yaml(name, expanded.toString()))));
         } catch (JacksonException wrong) {
             throw CommandFailure.because("%s is not TOML: %s".formatted(name, wrong.getOriginalMessage()));
         } catch (IllegalArgumentException wrong) {
@@ -51,7 +56,8 @@ record TraefikDocument(String name, String text) {
     }
 
     private static String expand(String line, String place, Map<String, String> environment) throws CommandFailure {
-        if (line.matches("(?i)\\s*(#|defaultrule\\b).*") && !CONTROL.matcher(line).find()) {
+        if (line.matches("(?i)\\s*(#|defaultrule\\b).*")
+                && !CONTROL.matcher(line).find()) {
             return line;
         }
         String expanded = VARIABLE.matcher(line)
@@ -68,7 +74,8 @@ record TraefikDocument(String name, String text) {
     static Object plain(Tree tree) {
         return switch (tree) {
             case Scalar scalar -> scalar.text();
-            case Sequence sequence -> sequence.items().stream().map(TraefikDocument::plain).toList();
+            case Sequence sequence ->
+                sequence.items().stream().map(TraefikDocument::plain).toList();
             case Mapping mapping -> {
                 Map<String, Object> members = new LinkedHashMap<>();
                 mapping.entries().forEach((key, entry) -> members.put(key, plain(entry.value())));
@@ -84,7 +91,8 @@ record TraefikDocument(String name, String text) {
         Map<String, Object> lowered = new TreeMap<>();
         members.forEach((key, member) -> {
             if (lowered.put(key.toString().toLowerCase(Locale.ROOT), lowered(member)) != null) {
-                throw new IllegalArgumentException("%s has the key %s in two spellings: rename one".formatted(name, key));
+                throw new IllegalArgumentException(
+                        "%s has the key %s in two spellings: rename one".formatted(name, key));
             }
         });
         return lowered;
@@ -99,7 +107,9 @@ record TraefikDocument(String name, String text) {
             } else if (member instanceof List<?> elements) {
                 options.put(key, elements.stream().map(String::valueOf).collect(Collectors.joining(",")));
             } else {
-                options.put(key, member instanceof Map ? "true" : String.valueOf(member).strip());
+                options.put(
+                        key,
+                        member instanceof Map ? "true" : String.valueOf(member).strip());
             }
         });
         return options;

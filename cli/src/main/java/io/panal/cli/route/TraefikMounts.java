@@ -47,11 +47,16 @@ final class TraefikMounts {
         directory = Path.of("/").resolve(container.text("Dir"));
         for (JsonObject mount : container.trees("Mounts")) {
             String source = mount.text("Source");
-            sources.put(inside(mount.text("Target")), switch (mount.text("Type")) {
-                case ServiceSource.TEXT -> new Source.Text(source);
-                case "bind", "" -> swarm.isLocal() ? new Source.Local(Path.of(source)) : new Source.Unreadable(source + " on a node");
-                default -> new Source.Unreadable("the %s %s".formatted(mount.text("Type"), source));
-            });
+            sources.put(
+                    inside(mount.text("Target")),
+                    switch (mount.text("Type")) {
+                        case ServiceSource.TEXT -> new Source.Text(source);
+                        case "bind", "" ->
+                            swarm.isLocal()
+                                    ? new Source.Local(Path.of(source))
+                                    : new Source.Unreadable(source + " on a node");
+                        default -> new Source.Unreadable("the %s %s".formatted(mount.text("Type"), source));
+                    });
         }
         for (JsonObject config : container.trees("Configs")) {
             sources.put(Path.of("/").resolve(config.text("File.Name")), new Source.Config(config.text("ConfigName")));
@@ -69,7 +74,9 @@ final class TraefikMounts {
         if (!isConfig && !Files.exists(Path.of(copy))) {
             throw CommandFailure.because("--traefik-file: there is no file " + copy);
         }
-        sources.put(inside(target), isConfig ? new Source.Config(copy.substring(CONFIG.length())) : new Source.Local(Path.of(copy)));
+        sources.put(
+                inside(target),
+                isConfig ? new Source.Config(copy.substring(CONFIG.length())) : new Source.Local(Path.of(copy)));
     }
 
     /// Whether a mount has just this path.
@@ -122,7 +129,8 @@ final class TraefikMounts {
         for (Path below : paths) {
             if (below.toString().matches("(?i).*\\.(ya?ml|toml)")) {
                 file(below.toString()).ifPresent(documents::add);
-            } else if (sources.containsKey(below) && !String.valueOf(below.getFileName()).contains(".")) {
+            } else if (sources.containsKey(below)
+                    && !String.valueOf(below.getFileName()).contains(".")) {
                 // Fails for a directory that cannot be read.
                 var _ = file(below.toString());
             }
@@ -148,7 +156,8 @@ final class TraefikMounts {
         if (engine.isEmpty() || config.strings("Spec.Labels").containsKey(Label.COPY_OF.key())) {
             throw unreadable(target, "the config " + name);
         }
-        return new TraefikDocument(CONFIG + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
+        return new TraefikDocument(
+                CONFIG + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
     }
 
     private static TraefikDocument local(Path file, Path target) throws CommandFailure, IOException {

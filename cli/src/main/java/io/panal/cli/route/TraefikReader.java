@@ -62,7 +62,8 @@ final class TraefikReader {
     }
 
     /// @return empty if there is neither a service of Traefik nor a file
-    static Optional<TraefikFiles> read(ServiceSource swarm, Arguments arguments, Session session) throws CommandFailure, IOException {
+    static Optional<TraefikFiles> read(ServiceSource swarm, Arguments arguments, Session session)
+            throws CommandFailure, IOException {
         if (isDeclined(arguments)) {
             return Optional.empty();
         }
@@ -91,7 +92,11 @@ final class TraefikReader {
         warnOfOptions();
         String provider = hasOption("providers\\.swarm.*") ? "providers.swarm." : "providers.docker.";
         return new TraefikFiles(
-                middlewares, routers, tlsOptions, users(), entryPoints(),
+                middlewares,
+                routers,
+                tlsOptions,
+                users(),
+                entryPoints(),
                 option(provider + "constraints"),
                 hasOption("providers\\.(swarm|docker\\.swarmmode).*")
                         && Booleans.isTrue(options.getOrDefault(provider + "exposedbydefault", "true")));
@@ -116,12 +121,14 @@ final class TraefikReader {
                     options.putAll(TraefikDocument.options(content.map()));
                     add(content);
                 } else {
-                    throw CommandFailure.because("%s is a second static file: name only one".formatted(document.name()));
+                    throw CommandFailure.because(
+                            "%s is a second static file: name only one".formatted(document.name()));
                 }
             }
         }
         if (!dynamic.isEmpty() && dynamic.stream().noneMatch(content -> content.has("http") || content.has("tls"))) {
-            throw CommandFailure.because("--traefik-file: a dynamic file of Traefik has the key http or tls, and these have neither");
+            throw CommandFailure.because(
+                    "--traefik-file: a dynamic file of Traefik has the key http or tls, and these have neither");
         }
         return dynamic;
     }
@@ -140,7 +147,8 @@ final class TraefikReader {
         }
         Map<String, String> found = flags.isEmpty() ? service.variables() : flags;
         if (!named.isEmpty() || found.keySet().stream().noneMatch(name -> name.startsWith("providers."))) {
-            throw TraefikMounts.unreadable(Path.of(named.isEmpty() ? "/etc/traefik/traefik.yml" : named), "its image, or missing");
+            throw TraefikMounts.unreadable(
+                    Path.of(named.isEmpty() ? "/etc/traefik/traefik.yml" : named), "its image, or missing");
         }
         return found;
     }
@@ -151,13 +159,17 @@ final class TraefikReader {
     }
 
     private void add(JsonObject content) throws CommandFailure {
-        content.tree("http.middlewares").map().forEach((name, part) -> middlewares.merge(
-                name + TraefikFiles.PROVIDER,
-                new TraefikMiddleware(qualified(TraefikDocument.options(part), "chain.middlewares")),
-                (first, next) -> first.equals(next) ? first : new TraefikMiddleware(Map.of())));
-        content.tree("tls.options").map().forEach((name, part) -> tlsOptions
-                .computeIfAbsent(name, _ -> new ArrayList<>())
-                .addAll(TraefikDocument.options(part).keySet()));
+        content.tree("http.middlewares")
+                .map()
+                .forEach((name, part) -> middlewares.merge(
+                        name + TraefikFiles.PROVIDER,
+                        new TraefikMiddleware(qualified(TraefikDocument.options(part), "chain.middlewares")),
+                        (first, next) -> first.equals(next) ? first : new TraefikMiddleware(Map.of())));
+        content.tree("tls.options")
+                .map()
+                .forEach((name, part) -> tlsOptions
+                        .computeIfAbsent(name, _ -> new ArrayList<>())
+                        .addAll(TraefikDocument.options(part).keySet()));
         for (var entry : content.tree("http.routers").map().entrySet()) {
             Map<String, String> router = qualified(TraefikDocument.options(entry.getValue()), "middlewares");
             String name = entry.getKey() + TraefikFiles.PROVIDER;
@@ -165,7 +177,9 @@ final class TraefikReader {
                 throw CommandFailure.because("the priority of Traefik's router %s is no number".formatted(name));
             }
             if (!router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal")) {
-                routers.put(routers.containsKey(name) ? name + " " + routers.size() : name, RouteClaim.Router.of(router, 1, false));
+                routers.put(
+                        routers.containsKey(name) ? name + " " + routers.size() : name,
+                        RouteClaim.Router.of(router, 1, false));
                 say("Warning: the router %s gets no route: Panal serves only the routers in labels".formatted(name));
             }
         }
@@ -173,16 +187,19 @@ final class TraefikReader {
             say("Warning: Panal does not serve the routers for TCP and UDP in Traefik's files");
         }
         if (content.has("tls.certificates") || content.has("tls.stores")) {
-            say("Warning: Panal orders its own certificates; to keep one of Traefik's, use the label io.panal.https.certificate");
+            say(
+                    "Warning: Panal orders its own certificates; to keep one of Traefik's, use the label io.panal.https.certificate");
         }
     }
 
     /// In a file, a name without a provider means a middleware of the files.
     private static Map<String, String> qualified(Map<String, String> options, String list) {
-        options.computeIfPresent(list, (_, names) -> Stream.of(names.split(",", -1))
-                .map(String::strip)
-                .map(name -> name.isEmpty() || name.contains("@") ? name : name + TraefikFiles.PROVIDER)
-                .collect(Collectors.joining(",")));
+        options.computeIfPresent(
+                list,
+                (_, names) -> Stream.of(names.split(",", -1))
+                        .map(String::strip)
+                        .map(name -> name.isEmpty() || name.contains("@") ? name : name + TraefikFiles.PROVIDER)
+                        .collect(Collectors.joining(",")));
         return options;
     }
 
@@ -193,7 +210,8 @@ final class TraefikReader {
                 .filter(router -> !router.vagueHosts().isEmpty())
                 .forEach(router -> routers.put("%d of service %s".formatted(routers.size() + 1, spec.name()), router));
         RouteResolver resolver = RouteResolver.among(swarm.specs(), HttpsSettings.NONE);
-        middlewares.replaceAll((_, middleware) -> middleware.authService()
+        middlewares.replaceAll((_, middleware) -> middleware
+                .authService()
                 .flatMap(auth -> resolver.authService(auth.service(), spec).map(auth::withService))
                 .map(middleware::withAuthService)
                 .orElse(middleware));
@@ -204,17 +222,23 @@ final class TraefikReader {
         Map<String, String> users = new TreeMap<>();
         List<String> paths = Stream.concat(
                         middlewares.values().stream(),
-                        swarm.services().stream().flatMap(service -> TraefikMiddleware.allOf(service.strings("Labels")).values().stream()))
+                        swarm.services().stream()
+                                .flatMap(service ->
+                                        TraefikMiddleware.allOf(service.strings("Labels")).values().stream()))
                 .flatMap(middleware -> middleware.usersFile().stream())
                 .filter(path -> path.matches("[ -~]+"))
                 .distinct()
                 .toList();
         for (String path : paths) {
             try {
-                mounts.file(path).ifPresent(file -> users.put(path, file.text().lines()
-                        .map(String::strip)
-                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                        .collect(Collectors.joining(","))));
+                mounts.file(path)
+                        .ifPresent(file -> users.put(
+                                path,
+                                file.text()
+                                        .lines()
+                                        .map(String::strip)
+                                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                                        .collect(Collectors.joining(","))));
             } catch (CommandFailure unreadable) {
                 say("Warning: " + unreadable.text());
             }
@@ -227,10 +251,14 @@ final class TraefikReader {
             options.put("entrypoints.http.address", ":80");
         }
         List<String> names = options.keySet().stream()
-                .filter(key -> key.startsWith("entrypoints.") && key.endsWith(".address") && !option(key).endsWith("/udp"))
+                .filter(key -> key.startsWith("entrypoints.")
+                        && key.endsWith(".address")
+                        && !option(key).endsWith("/udp"))
                 .map(key -> key.replaceAll("^entrypoints\\.|\\.address$", ""))
                 .toList();
-        List<String> defaults = names.stream().filter(name -> Booleans.isTrue(option("entrypoints." + name + ".asdefault"))).toList();
+        List<String> defaults = names.stream()
+                .filter(name -> Booleans.isTrue(option("entrypoints." + name + ".asdefault")))
+                .toList();
         Map<String, TraefikFiles.EntryPoint> entryPoints = new TreeMap<>();
         for (String name : names) {
             String prefix = "entrypoints." + name + ".";
@@ -240,12 +268,14 @@ final class TraefikReader {
                     .filter(key -> key.startsWith(prefix + "http.middlewares"))
                     .map(this::option)
                     .collect(Collectors.joining(","));
-            entryPoints.put(name, new TraefikFiles.EntryPoint(
-                    traefik.isPresent() ? traefik.get().published(port, swarm) : port,
-                    defaults.isEmpty() ? !name.equals("traefik") : defaults.contains(name),
-                    !option(prefix + "http.redirections.entrypoint.to").isEmpty(),
-                    TraefikMiddleware.names(listed),
-                    option(prefix + "http.tls.options")));
+            entryPoints.put(
+                    name,
+                    new TraefikFiles.EntryPoint(
+                            traefik.isPresent() ? traefik.get().published(port, swarm) : port,
+                            defaults.isEmpty() ? !name.equals("traefik") : defaults.contains(name),
+                            !option(prefix + "http.redirections.entrypoint.to").isEmpty(),
+                            TraefikMiddleware.names(listed),
+                            option(prefix + "http.tls.options")));
         }
         return entryPoints;
     }
@@ -255,7 +285,8 @@ final class TraefikReader {
             say("Warning: Traefik trusts proxies before it; Panal trusts only those of --trusted-proxies");
         }
         if (hasOption("providers\\.(?!docker|swarm|file|providersthrottle).*")) {
-            say("Warning: Traefik has providers beside labels and files; Panal cannot read them, so check them for guards");
+            say(
+                    "Warning: Traefik has providers beside labels and files; Panal cannot read them, so check them for guards");
         }
     }
 

@@ -27,7 +27,8 @@ record TraefikService(JsonObject spec) {
     static Optional<TraefikService> find(ServiceSource swarm, String name) throws CommandFailure {
         List<TraefikService> all = swarm.services().stream()
                 .map(TraefikService::new)
-                .filter(service -> name.isEmpty() ? service.isTraefik() : service.name().equals(name))
+                .filter(service ->
+                        name.isEmpty() ? service.isTraefik() : service.name().equals(name))
                 .toList();
         if (all.isEmpty() && !name.isEmpty()) {
             throw CommandFailure.because("--traefik-service: there is no service " + name);
@@ -36,7 +37,8 @@ record TraefikService(JsonObject spec) {
             return all.stream().findFirst();
         }
         List<TraefikService> likely = all.stream()
-                .filter(service -> service.webPorts().findAny().isPresent() || (all.size() == 1 && service.hasBindMount()))
+                .filter(service ->
+                        service.webPorts().findAny().isPresent() || (all.size() == 1 && service.hasBindMount()))
                 .toList();
         if (likely.size() != 1) {
             throw CommandFailure.because("name the Traefik that everybody may reach with --traefik-service: "
@@ -67,7 +69,11 @@ record TraefikService(JsonObject spec) {
         Map<String, String> options = new TreeMap<>();
         environment().forEach((name, text) -> {
             if (name.startsWith("TRAEFIK_")) {
-                options.put(name.substring("TRAEFIK_".length()).toLowerCase(Locale.ROOT).replace('_', '.'), text);
+                options.put(
+                        name.substring("TRAEFIK_".length())
+                                .toLowerCase(Locale.ROOT)
+                                .replace('_', '.'),
+                        text);
             }
         });
         return options;
@@ -76,13 +82,18 @@ record TraefikService(JsonObject spec) {
     /// By their names in lower case; also those in a script for a shell. Traefik joins repeated lists.
     Map<String, String> flags() {
         Map<String, String> flags = new TreeMap<>();
-        String line = String.join(" ", container().texts("Command")) + " " + String.join(" ", container().texts("Args"));
+        String line = String.join(" ", container().texts("Command")) + " "
+                + String.join(" ", container().texts("Args"));
         for (String word : line.split("[\"']?[\\s\\\\]+[\"']?(?=--)", -1)) {
             Matcher flag = FLAG.matcher(word);
             if (flag.matches()) {
                 String name = flag.group(1).toLowerCase(Locale.ROOT);
-                String text = word.contains("=") || !flag.group(2).isBlank() ? flag.group(2).strip() : "true";
-                flags.merge(name, text.replaceAll("^[\"']|[\"']$", ""),
+                String text = word.contains("=") || !flag.group(2).isBlank()
+                        ? flag.group(2).strip()
+                        : "true";
+                flags.merge(
+                        name,
+                        text.replaceAll("^[\"']|[\"']$", ""),
                         (first, next) -> name.endsWith(".middlewares") ? first + "," + next : next);
             }
         }
@@ -93,7 +104,12 @@ record TraefikService(JsonObject spec) {
     int published(int port, ServiceSource swarm) throws IOException {
         for (JsonObject network : spec.trees("TaskTemplate.Networks")) {
             String target = network.text("Target");
-            String name = swarm.engine().isEmpty() ? target : swarm.engine().get().get(Operation.NETWORK_INSPECT, target).text("Name");
+            String name = swarm.engine().isEmpty()
+                    ? target
+                    : swarm.engine()
+                            .get()
+                            .get(Operation.NETWORK_INSPECT, target)
+                            .text("Name");
             if (name.equals("host")) {
                 return port;
             }
@@ -107,11 +123,13 @@ record TraefikService(JsonObject spec) {
 
     private Stream<JsonObject> webPorts() {
         return spec.trees("EndpointSpec.Ports").stream()
-                .filter(port -> List.of(80L, 443L).contains(port.number("PublishedPort")) && !port.text("Protocol").equals("udp"));
+                .filter(port -> List.of(80L, 443L).contains(port.number("PublishedPort"))
+                        && !port.text("Protocol").equals("udp"));
     }
 
     private boolean hasBindMount() {
-        return container().trees("Mounts").stream().anyMatch(mount -> mount.text("Type").equals("bind"));
+        return container().trees("Mounts").stream()
+                .anyMatch(mount -> mount.text("Type").equals("bind"));
     }
 
     private boolean isTraefik() {

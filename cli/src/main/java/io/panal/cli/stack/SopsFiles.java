@@ -38,9 +38,11 @@ final class SopsFiles implements FileSource {
     @Override
     public Found decrypt(byte[] content, SopsFormat format) {
         session.hideValues();
-        return decrypted.computeIfAbsent(new String(content, StandardCharsets.ISO_8859_1), _ -> program()
-                .map(sops -> run(sops, content, format))
-                .orElse(new Found.Unreadable("the program `sops` is not on your PATH: install it")));
+        return decrypted.computeIfAbsent(
+                new String(content, StandardCharsets.ISO_8859_1),
+                _ -> program()
+                        .map(sops -> run(sops, content, format))
+                        .orElse(new Found.Unreadable("the program `sops` is not on your PATH: install it")));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.panal.cli.stack;
 
-import io.panal.client.session.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.compose.tree.Mapping;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.volume.StackBackups;
+import io.panal.client.session.CommandFailure;
+import io.panal.compose.tree.Mapping;
 import java.util.List;
 import java.util.Optional;
 

@@ -51,7 +51,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
         return switch (Projects.read(request, disk)) {
             case ReadResult.Read read -> {
                 session.hidden().except(read.project().text("name").stream().toList());
-                session.hidden().except(read.project().below("services").entries().keySet());
+                session.hidden()
+                        .except(read.project().below("services").entries().keySet());
                 warn(session, read.remarks());
                 yield new StackFile(read, disk);
             }
@@ -62,7 +63,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     /// One file as it is, with the services of all profiles.
     static ReadResult.Read read(String file, Optional<String> stack, Session session) throws CommandFailure {
         String directory = Path.of("").toAbsolutePath().toString();
-        var request = new Request(directory, List.of(file), List.of(), List.of("*"), stack, new TreeMap<>(session.environment()));
+        var request = new Request(
+                directory, List.of(file), List.of(), List.of("*"), stack, new TreeMap<>(session.environment()));
         return read(request, session).read();
     }
 

@@ -46,7 +46,9 @@ final class VolumeCarry {
             throw CommandFailure.because("--as names one volume: carry the others with another command");
         }
         try {
-            return arguments.isOn("list") ? list(names, arguments.text("node"), session) : carry(names, arguments, session);
+            return arguments.isOn("list")
+                    ? list(names, arguments.text("node"), session)
+                    : carry(names, arguments, session);
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
                 throw CommandFailure.because(
@@ -56,24 +58,29 @@ final class VolumeCarry {
         }
     }
 
-    private static int carry(List<String> names, Arguments arguments, Session session) throws CommandFailure, IOException {
+    private static int carry(List<String> names, Arguments arguments, Session session)
+            throws CommandFailure, IOException {
         boolean isBack = arguments.isOn("back");
         String given = arguments.text("node");
         Map<String, Server> servers = given.isEmpty() ? servers(names, isBack, session.engine()) : Map.of();
         Server otherwise = given.equals("self") || given.isEmpty() ? new Server("", "") : new Server(given, given);
         List<DockerVolumes.Carry> carries = names.stream()
-                .map(name -> new DockerVolumes.Carry(servers.getOrDefault(name, otherwise).id(), name, arguments.text("as"), isBack))
+                .map(name -> new DockerVolumes.Carry(
+                        servers.getOrDefault(name, otherwise).id(), name, arguments.text("as"), isBack))
                 .toList();
         int status = 0;
         for (DockerVolumes.Outcome outcome : DockerVolumes.carry(session.engine(), carries)) {
             DockerVolumes.Carry carry = outcome.carry();
             if (outcome.error().isEmpty()) {
-                session.out().println("Volume %s is %s in %s on %s%s.".formatted(
-                        carry.name(),
-                        outcome.isChanged() ? "now" : "already",
-                        isBack ? "Docker" : "Panal",
-                        shown(servers.getOrDefault(carry.name(), otherwise).hostname()),
-                        carry.newName().isEmpty() ? "" : ", as " + carry.newName()));
+                session.out()
+                        .println("Volume %s is %s in %s on %s%s."
+                                .formatted(
+                                        carry.name(),
+                                        outcome.isChanged() ? "now" : "already",
+                                        isBack ? "Docker" : "Panal",
+                                        shown(servers.getOrDefault(carry.name(), otherwise)
+                                                .hostname()),
+                                        carry.newName().isEmpty() ? "" : ", as " + carry.newName()));
                 session.out().flush();
             } else {
                 session.err().println(outcome.error());
@@ -93,21 +100,24 @@ final class VolumeCarry {
     /// take an old copy.
     ///
     /// @return without the volumes that only the daemon's server can have
-    private static Map<String, Server> servers(List<String> names, boolean isBack, EngineClient engine) throws CommandFailure, IOException {
+    private static Map<String, Server> servers(List<String> names, boolean isBack, EngineClient engine)
+            throws CommandFailure, IOException {
         Map<String, Server> servers = new TreeMap<>();
         if (isBack && engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable")) {
             for (JsonObject pin : SwarmVolumes.list(engine).orElse(List.of())) {
                 servers.put(pin.text("Name"), new Server(pin.text("NodeID"), pin.text("Hostname")));
             }
         }
-        List<String> open = names.stream().filter(name -> !servers.containsKey(name)).toList();
+        List<String> open =
+                names.stream().filter(name -> !servers.containsKey(name)).toList();
         if (open.isEmpty()) {
             return servers;
         }
         DockerVolumes.Listing listing = DockerVolumes.list(engine);
         if (!listing.silent().isEmpty()) {
             DockerVolumes.Silent silent = listing.silent().getFirst();
-            throw CommandFailure.because(unknown(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
+            throw CommandFailure.because(
+                    unknown(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
         }
         for (String name : open) {
             List<Server> holders = listing.volumes().stream()
@@ -117,7 +127,9 @@ final class VolumeCarry {
             if (holders.size() > 1) {
                 throw CommandFailure.because(
                         "Docker has a volume %1$s on %2$s, and some may be old: choose with --node. `panal volume carry --list %1$s` shows their users"
-                                .formatted(name, holders.stream().map(Server::hostname).collect(Collectors.joining(" and "))));
+                                .formatted(
+                                        name,
+                                        holders.stream().map(Server::hostname).collect(Collectors.joining(" and "))));
             }
             holders.forEach(holder -> servers.put(name, holder));
         }
@@ -136,12 +148,16 @@ final class VolumeCarry {
         List<DockerVolumes.Found> volumes = listing.volumes().stream()
                 .filter(volume -> names.isEmpty() || names.contains(volume.name()))
                 .toList();
-        session.out().print(Columns.align(
-                volumes.stream().map(VolumeCarry::row).collect(Collectors.joining("", "NODE\tVOLUME\tSTATUS\tUSED BY\n", ""))));
+        session.out()
+                .print(Columns.align(volumes.stream()
+                        .map(VolumeCarry::row)
+                        .collect(Collectors.joining("", "NODE\tVOLUME\tSTATUS\tUSED BY\n", ""))));
         session.out().flush();
         for (DockerVolumes.Found volume : volumes) {
             if (!volume.obstacle().isEmpty()) {
-                session.err().println("Warning: %s on %s: %s".formatted(volume.name(), shown(volume.hostname()), volume.obstacle()));
+                session.err()
+                        .println("Warning: %s on %s: %s"
+                                .formatted(volume.name(), shown(volume.hostname()), volume.obstacle()));
             }
         }
         listing.silent().forEach(silent -> session.err().println(unknown(silent)));
@@ -150,9 +166,10 @@ final class VolumeCarry {
 
     private static String row(DockerVolumes.Found volume) {
         String status = switch (volume.state()) {
-            case FILLED, EMPTY -> volume.users().stream().anyMatch(DockerVolumes.User::isRunning)
-                    ? "In use"
-                    : volume.state() == DockerVolumes.State.EMPTY ? "Empty" : "Unused";
+            case FILLED, EMPTY ->
+                volume.users().stream().anyMatch(DockerVolumes.User::isRunning)
+                        ? "In use"
+                        : volume.state() == DockerVolumes.State.EMPTY ? "Empty" : "Unused";
             case CARRIED -> "Carried";
             case ELSEWHERE -> "Nothing to carry";
         };

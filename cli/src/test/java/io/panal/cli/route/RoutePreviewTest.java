@@ -53,7 +53,8 @@ class RoutePreviewTest {
 
     /// @param label a label below `traefik.`; `r.` is the router
     private String preview(String flag, String label, String... options) throws IOException {
-        Path file = Files.writeString(place.resolve("s.yml"), """
+        Path file = Files.writeString(
+                place.resolve("s.yml"), """
                 services:
                   traefik:
                     image: traefik:v3.7
@@ -81,7 +82,8 @@ class RoutePreviewTest {
         words.addAll(List.of(options));
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, UTF_8);
-        int status = new Cli(List.of()).run(words, Map.of(), new Session.Streams(InputStream.nullInputStream(), out, out, false));
+        int status = new Cli(List.of())
+                .run(words, Map.of(), new Session.Streams(InputStream.nullInputStream(), out, out, false));
         assertThat(bytes.toString(UTF_8)).doesNotContain(HASH);
         return bytes.toString(UTF_8) + "status " + status;
     }
@@ -145,7 +147,11 @@ class RoutePreviewTest {
 
     @Test
     void aNamedDirectoryReplacesTheOneOfTraefik() throws IOException {
-        assertThat(preview("providers.file.directory=/elsewhere", "r.middlewares=lan@file", "--traefik-file", place + "/etc"))
+        assertThat(preview(
+                        "providers.file.directory=/elsewhere",
+                        "r.middlewares=lan@file",
+                        "--traefik-file",
+                        place + "/etc"))
                 .contains("a.test [allow] ok");
     }
 }

@@ -16,18 +16,24 @@ final class Adoption {
     ///
     /// @param networks names by id
     static JsonObject into(String stack, JsonObject service, Map<String, String> networks) {
-        JsonObject spec = CanonicalSpec.of(ChosenPorts.fixedIn(service), networks).copy();
+        JsonObject spec =
+                CanonicalSpec.of(ChosenPorts.fixedIn(service), networks).copy();
         String name = spec.text("Name");
         String key = name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
         spec.put("Name", stack + "_" + key).make("Labels").put(CurrentStack.LABEL, stack);
         JsonObject task = spec.make("TaskTemplate");
         task.make("ContainerSpec.Labels").put(CurrentStack.LABEL, stack);
         if (!task.has("Networks")) {
-            task.put("Networks", List.of(JsonObject.empty().put("Target", stack + "_default").map()));
+            task.put(
+                    "Networks",
+                    List.of(JsonObject.empty().put("Target", stack + "_default").map()));
         }
         for (JsonObject network : task.trees("Networks")) {
             if (!NetworkSpec.OF_NODE.contains(network.text("Target"))) {
-                network.put("Aliases", Stream.concat(network.texts("Aliases").stream(), Stream.of(key)).toList());
+                network.put(
+                        "Aliases",
+                        Stream.concat(network.texts("Aliases").stream(), Stream.of(key))
+                                .toList());
             }
         }
         for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {

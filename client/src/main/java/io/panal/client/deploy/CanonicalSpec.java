@@ -1,14 +1,14 @@
 package io.panal.client.deploy;
 
-import io.panal.compose.stack.StackPlan;
-import io.panal.core.text.ImageNames;
-import java.util.Locale;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.Label;
+import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -124,7 +124,8 @@ final class CanonicalSpec {
         for (JsonObject mount : container.trees("Mounts")) {
             // Only Docker Desktop reads it.
             mount.map().remove("Consistency");
-            mount.put("Source", mount.text("Source").replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", ""));
+            mount.put(
+                    "Source", mount.text("Source").replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", ""));
         }
     }
 

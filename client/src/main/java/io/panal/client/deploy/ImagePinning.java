@@ -110,7 +110,8 @@ public record ImagePinning(
         String deployed =
                 there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
         return !deployed.isEmpty()
-                && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image)) || ImageNames.withoutDigest(deployed).equals(image));
+                && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image))
+                        || ImageNames.withoutDigest(deployed).equals(image));
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

@@ -1,23 +1,23 @@
 package io.panal.client.deploy;
 
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.ArrayList;
-import io.panal.client.engine.ParallelRequests;
-import io.panal.client.session.CommandFailure;
 import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.Hashes;
 import io.panal.core.access.Operation;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What the swarm has of a stack, for a client that has no file of it.
 ///
@@ -71,7 +71,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
             throw CommandFailure.because("the file has a service %s already: export %s by itself"
                     .formatted(adopted.text("Spec.Name"), service.text("Spec.Name")));
         }
-        return new RunningStack(name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, file);
+        return new RunningStack(
+                name, Stream.concat(services.stream(), Stream.of(adopted)).toList(), secrets, file);
     }
 
     /// The lines of `stack diff` about these services and their networks. No registry is asked.
@@ -104,7 +105,8 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     /// services have, so each is asked for.
     private static Map<String, JsonObject> networks(EngineClient engine, List<JsonObject> services) throws IOException {
         List<String> targets = services.stream()
-                .flatMap(service -> CanonicalSpec.of(service.tree("Spec"), Map.of()).trees("TaskTemplate.Networks").stream())
+                .flatMap(service ->
+                        CanonicalSpec.of(service.tree("Spec"), Map.of()).trees("TaskTemplate.Networks").stream())
                 .map(attachment -> attachment.text("Target"))
                 .distinct()
                 .toList();

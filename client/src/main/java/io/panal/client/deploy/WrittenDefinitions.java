@@ -28,7 +28,8 @@ final class WrittenDefinitions {
 
     String network(JsonObject network) {
         // A stack can only create overlays.
-        if (!isOfStack(network.strings("Labels")) || !EarlyRefusals.driver(network).equals("overlay")) {
+        if (!isOfStack(network.strings("Labels"))
+                || !EarlyRefusals.driver(network).equals("overlay")) {
             return external("networks", network.text("Name"));
         }
         JsonObject written = WrittenKeys.of(network, "Attachable=attachable Internal=internal EnableIPv6=enable_ipv6");
@@ -48,7 +49,8 @@ final class WrittenDefinitions {
 
     /// @param labels those that all mounts of the volume have
     String volume(JsonObject mount, Map<String, String> labels) {
-        JsonObject written = WrittenKeys.of(mount.tree("VolumeOptions.DriverConfig"), "Name=driver Options=driver_opts");
+        JsonObject written =
+                WrittenKeys.of(mount.tree("VolumeOptions.DriverConfig"), "Name=driver Options=driver_opts");
         put(written, "labels", withoutStack(labels));
         return define("volumes", mount.text("Source"), written);
     }

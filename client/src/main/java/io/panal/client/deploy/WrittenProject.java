@@ -2,17 +2,18 @@ package io.panal.client.deploy;
 
 import static io.panal.client.deploy.WrittenKeys.copy;
 import static io.panal.client.deploy.WrittenKeys.put;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import io.panal.core.model.Network.NetworkSpec;
+
 import io.panal.client.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Writes services' specifications back as a compose project. Secrets and configs are external in it.
 final class WrittenProject {
@@ -77,7 +78,11 @@ final class WrittenProject {
         each(spec.trees("EndpointSpec.Ports"), service, "ports", WrittenProject::port);
         List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
         each(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::mount);
-        each(mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(), service, "tmpfs", WrittenProject::tmpfs);
+        each(
+                mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(),
+                service,
+                "tmpfs",
+                WrittenProject::tmpfs);
         for (JsonObject secret : stack.secrets()) {
             if (LabelledSecrets.names(spec).contains(secret.text("Spec.Name"))) {
                 var _ = definitions.external("secrets", secret.text("Spec.Name"));
@@ -140,7 +145,8 @@ final class WrittenProject {
                 "deploy.resources.reservations.generic_resources",
                 resource -> Map.of(
                         "discrete_resource_spec",
-                        WrittenKeys.of(resource.tree("DiscreteResourceSpec"), "Kind=kind Value=value").map()));
+                        WrittenKeys.of(resource.tree("DiscreteResourceSpec"), "Kind=kind Value=value")
+                                .map()));
         if (resources.at("SwapBytes") instanceof Long swap) {
             service.put("memswap_limit", swap < 0 ? swap : swap + resources.number("Limits.MemoryBytes"));
         }
@@ -167,8 +173,7 @@ final class WrittenProject {
                 BindOptions.CreateMountpoint=bind.create_host_path VolumeOptions.NoCopy=volume.nocopy
                 VolumeOptions.Subpath=volume.subpath TmpfsOptions.SizeBytes=tmpfs.size TmpfsOptions.Mode=tmpfs.mode""");
         words(mount.tree("BindOptions"), """
-                NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""")
-                .forEach(word -> put(written, "bind.recursive", word));
+                NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""").forEach(word -> put(written, "bind.recursive", word));
         Map<String, String> labels = new TreeMap<>(mount.strings(VOLUME_LABELS));
         if (mount.text("Type").equals("volume") && mount.has("Source")) {
             Map<String, String> common = commonLabels(mount);

@@ -1,9 +1,9 @@
 package io.panal.client.stack;
 
-import io.panal.client.engine.OwnRights;
 import io.panal.client.deploy.RunningStack;
 import io.panal.client.deploy.TargetStack;
 import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.OwnRights;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
@@ -45,7 +45,8 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         String text = "# panal stack deploy -f FILE " + stack + "\n" + Yaml.of(running.project(engine, true));
         TypedFile.Planned planned = new TypedFile(stack, text, "").plan(running);
         List<String> differences = planned.plan().isPresent()
-                ? running.differences(session.requests(), TargetStack.of(planned.plan().get()))
+                ? running.differences(
+                        session.requests(), TargetStack.of(planned.plan().get()))
                 : planned.problems().stream().map(TypedFile.Note::text).toList();
         return new ExportedStack(text, planned.plan(), differences, notes);
     }

@@ -1,6 +1,5 @@
 package io.panal.client.stack;
 
-import java.util.function.Predicate;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.compose.tree.Mapping;
@@ -10,6 +9,7 @@ import io.panal.compose.tree.Sequence;
 import io.panal.compose.tree.Tree;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,10 @@ public final class Yaml {
                 out.append('\n');
                 sequence(sequence, depth);
             }
-            case Scalar scalar -> out.append(' ').append(isHidden.test(scalar.text()) ? HIDDEN : scalar(scalar)).append('\n');
+            case Scalar scalar ->
+                out.append(' ')
+                        .append(isHidden.test(scalar.text()) ? HIDDEN : scalar(scalar))
+                        .append('\n');
         }
     }
 

@@ -1,10 +1,10 @@
 package io.panal.compose.reading;
 
-import java.util.function.Consumer;
 import io.panal.compose.tree.Place;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Reads the variables of an `.env` file like compose: with quotes, comments, `export`, and variables in values.
@@ -203,6 +203,11 @@ final class EnvironmentFile {
     }
 
     private void problem(String message) {
-        findings.problem(new Place(file, line, 1), Trail.of(), decryptedValues.isPresent() ? "this line is not valid after decryption: write it as NAME='value'" : message);
+        findings.problem(
+                new Place(file, line, 1),
+                Trail.of(),
+                decryptedValues.isPresent()
+                        ? "this line is not valid after decryption: write it as NAME='value'"
+                        : message);
     }
 }

@@ -38,7 +38,9 @@ public final class Projects {
         if (findings.hasProblems()) {
             throw new IllegalArgumentException(findings.problems().getFirst().toString());
         }
-        return documents.isEmpty() ? Mapping.empty(new Place(file, 1, 1)) : documents.getFirst().tree();
+        return documents.isEmpty()
+                ? Mapping.empty(new Place(file, 1, 1))
+                : documents.getFirst().tree();
     }
 
     /// Reads and merges all files of a project, replaces its variables, and converts each key to its long form.

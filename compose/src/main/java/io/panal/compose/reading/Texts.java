@@ -73,7 +73,8 @@ final class Texts {
     /// @param asker where the file is named
     Optional<String> read(String path, Place asker, Trail trail) {
         Optional<String> text = readAsStored(path, asker, trail);
-        if (text.isPresent() && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
+        if (text.isPresent()
+                && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
             return problem(
                     asker,
                     trail,

@@ -104,7 +104,8 @@ final class BindMounts {
             mount.remark(
                     "source", "%s is empty, and tasks see new files only after a deployment".formatted(typed(mount)));
         }
-        if (files.entries().stream().anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
+        if (files.entries().stream()
+                        .anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
                 && !Contents.staysEncrypted(mount)) {
             mount.remark(
                     "source",

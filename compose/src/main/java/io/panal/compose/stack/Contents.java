@@ -1,8 +1,8 @@
 package io.panal.compose.stack;
 
 import io.panal.compose.reading.FileSource;
-import io.panal.compose.reading.SopsFormat;
 import io.panal.compose.reading.FileSource.Found;
+import io.panal.compose.reading.SopsFormat;
 import io.panal.core.model.Config.ConfigSpec;
 import io.panal.core.model.ContainerSpec.Mount.LogDriverLike;
 import io.panal.core.model.Secret.SecretSpec;
@@ -79,7 +79,8 @@ final class Contents {
 
     /// Whether the file says that what sops has encrypted is deployed as it is.
     static boolean staysEncrypted(ProjectPart part) {
-        return part.choice(SopsFormat.KEY, List.of(SopsFormat.KEEP), word -> word).isPresent();
+        return part.choice(SopsFormat.KEY, List.of(SopsFormat.KEEP), word -> word)
+                .isPresent();
     }
 
     private Optional<byte[]> plain(ProjectPart part, String key, byte[] stored) {

@@ -60,7 +60,8 @@ final class Changed {
                     before.find(kind, id).ifPresent(previous -> {
                         collector.add(previous, before);
                         collector.everyNode |= previous instanceof Node;
-                        collector.everyRoute |= previous instanceof Node node && !node.release().equals(Release.CURRENT);
+                        collector.everyRoute |=
+                                previous instanceof Node node && !node.release().equals(Release.CURRENT);
                         if (previous instanceof Volume volume) {
                             cameOrWent.add(volume);
                         }

@@ -60,7 +60,9 @@ public record HttpsSettings(Map<String, String> labels) {
     /// The secret alone switches them on, so that a leader of release 0.2.0, which would miss the guards in it,
     /// serves none of them.
     public boolean readsTraefikLabels() {
-        return settings().find(Label.HTTPS_TRAEFIK_LABELS).orElse(traefikSecret().isPresent());
+        return settings()
+                .find(Label.HTTPS_TRAEFIK_LABELS)
+                .orElse(traefikSecret().isPresent());
     }
 
     public Optional<String> traefikSecret() {

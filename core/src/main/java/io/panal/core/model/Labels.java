@@ -1,10 +1,10 @@
 package io.panal.core.model;
 
-import java.util.Optional;
 import io.panal.core.setting.LabelPlace;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Release;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.panal.core.codec.Release;
 import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Locale;

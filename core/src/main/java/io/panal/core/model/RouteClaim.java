@@ -1,9 +1,9 @@
 package io.panal.core.model;
 
-import java.util.Locale;
-import io.panal.core.text.Booleans;
 import io.panal.core.setting.ValueType;
+import io.panal.core.text.Booleans;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -19,7 +19,8 @@ public record RouteClaim(
     public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 
     /// One of the warnings. It matters only with several tasks.
-    public static final String NOT_STICKY = "sticky sessions have no effect: run one task, or let the tasks share their sessions";
+    public static final String NOT_STICKY =
+            "sticky sessions have no effect: run one task, or let the tasks share their sessions";
 
     /// @param vagueHosts for each part of the rule that gives no route, the words that a host needs to match it
     /// @param priority the highest wins in Traefik

@@ -1,7 +1,7 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -174,7 +174,13 @@ public sealed interface RouteRule {
     /// @param origins the origins; `*` stands for all, and `.DOMAIN` for its subdomains by HTTPS
     /// @param methods the value of its header, as are `headers` and `exposed`; empty for none
     @Since("0.3.0")
-    record Cors(List<String> origins, String methods, String headers, String exposed, boolean allowsCredentials, int maxAgeSeconds)
+    record Cors(
+            List<String> origins,
+            String methods,
+            String headers,
+            String exposed,
+            boolean allowsCredentials,
+            int maxAgeSeconds)
             implements RouteRule {
         public Cors {
             origins = List.copyOf(origins);

@@ -27,7 +27,8 @@ public record TraefikFiles(
         Map<String, EntryPoint> entryPoints,
         String constraints,
         boolean exposesByDefault) {
-    public static final TraefikFiles NONE = new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false);
+    public static final TraefikFiles NONE =
+            new TraefikFiles(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), "", false);
 
     /// The first release that reads the secret.
     public static final String RELEASE = "0.3.0";
@@ -40,7 +41,8 @@ public record TraefikFiles(
     /// @param port the port at which all addresses of a node lead to it; 0 for none
     /// @param takesAll whether the routers that name no entry point are on it
     /// @param redirects whether it sends all clients to another one
-    public record EntryPoint(int port, boolean takesAll, boolean redirects, List<String> middlewares, String tlsOptions) {}
+    public record EntryPoint(
+            int port, boolean takesAll, boolean redirects, List<String> middlewares, String tlsOptions) {}
 
     /// @param data the content of the secret, in base 64
     static Optional<TraefikFiles> parse(String data) {
@@ -72,7 +74,8 @@ public record TraefikFiles(
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)
                 && (!exposesByDefault || labels.keySet().stream().anyMatch(TraefikLabels.ENABLE::equalsIgnoreCase))) {
-            return Optional.of("the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
+            return Optional.of(
+                    "the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
         }
         if (!knowsEntryPoints()) {
             return TraefikLabels.marker(labels);
@@ -88,7 +91,8 @@ public record TraefikFiles(
                 if (!parts.matches()) {
                     return Optional.of("Panal does not understand Traefik's constraints " + Route.quoted(constraints));
                 }
-                matchesAll &= parts.group(1).isEmpty() == parts.group(3).equals(labels.getOrDefault(parts.group(2), ""));
+                matchesAll &=
+                        parts.group(1).isEmpty() == parts.group(3).equals(labels.getOrDefault(parts.group(2), ""));
             }
             matchesAny |= matchesAll;
         }

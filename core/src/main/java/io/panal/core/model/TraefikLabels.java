@@ -110,7 +110,8 @@ final class TraefikLabels {
     private RouteClaim read(Map<String, String> labels) {
         new TreeMap<>(labels).forEach((name, value) -> add(name, value.strip()));
         boolean hasDashboard = routers.values()
-                .removeIf(router -> router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal"));
+                .removeIf(router ->
+                        router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal"));
 
         if (routers.size() > ROUTERS_MAX) {
             return new RouteClaim(List.of(), true, "it has more than %d routers".formatted(ROUTERS_MAX), List.of());
@@ -148,7 +149,8 @@ final class TraefikLabels {
         } else if (STICKY.matcher(name).matches()) {
             warnings.add(RouteClaim.NOT_STICKY);
         } else if (NOT_HTTP.matcher(name).matches()) {
-            warnings.add("Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
+            warnings.add(
+                    "Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
         } else if (name.startsWith("traefik.") && !MARKER.matcher(name).matches() && !isHarmless(name, value)) {
             problems.add(notUnderstood(written, value));
         } else if (port.matches()) {

@@ -1,10 +1,9 @@
 package io.panal.core.model;
 
-import java.util.stream.Stream;
-import io.panal.core.text.Printable;
 import io.panal.core.setting.ValueType;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Durations;
+import io.panal.core.text.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A middleware in labels or in a file. Its options and their defaults are those of Traefik 3.7's reference.
 ///
@@ -158,7 +158,9 @@ public record TraefikMiddleware(Map<String, String> options) {
             if (!UNDERSTOOD.matcher(name + "=" + value).matches() || name.contains("=")) {
                 throw new IllegalArgumentException("Panal does not understand its option " + Route.quoted(name));
             }
-            if (name.endsWith(".depth") && value.equals("1") && settings.trustedProxies().isEmpty()) {
+            if (name.endsWith(".depth")
+                    && value.equals("1")
+                    && settings.trustedProxies().isEmpty()) {
                 throw new IllegalArgumentException("it expects a proxy before it: name that with --trusted-proxies");
             }
             types.add(name.split("\\.", -1)[0]);
@@ -190,7 +192,8 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// A page in place of a success hides the application, and one for 401 alone lets users sign in.
     private List<RouteRule> errorPages() {
         if (!list("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
-            throw new IllegalArgumentException("Panal has no error pages, and this one may hide a page or sign users in");
+            throw new IllegalArgumentException(
+                    "Panal has no error pages, and this one may hide a page or sign users in");
         }
         return List.of();
     }

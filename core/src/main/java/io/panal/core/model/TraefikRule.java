@@ -1,12 +1,12 @@
 package io.panal.core.model;
 
-import java.util.stream.Stream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the rule of a router of Traefik 2 or 3: matchers with `&&`, `||`, `!` and brackets.
 ///

@@ -1,7 +1,7 @@
 package io.panal.core.model;
 
-import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.codec.Since;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +28,12 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             List<String> deploy,
             Grants grants,
             long tasks,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0") long nanoCpus,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0") long memoryBytes) {
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0")
+            long nanoCpus,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Since("0.3.0")
+            long memoryBytes) {
         public Rights {
             view = List.copyOf(view);
             deploy = List.copyOf(deploy);

@@ -1,6 +1,5 @@
 package io.panal.core.route;
 
-import io.panal.core.model.TraefikFiles;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
 import io.panal.core.model.Route;
@@ -9,6 +8,7 @@ import io.panal.core.model.RouteLink;
 import io.panal.core.model.RouteRule;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TraefikFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +85,10 @@ public record RouteResolver(
                     .map(name ->
                             "clients get 503, because the auth service %s is not found: deploy it, or write its full name"
                                     .formatted(name.substring(UNKNOWN.length())))
-                    .orElse(complete.warnings().contains(RouteClaim.NOT_STICKY) && !hasOneTask(spec) ? RouteClaim.NOT_STICKY : "");
+                    .orElse(
+                            complete.warnings().contains(RouteClaim.NOT_STICKY) && !hasOneTask(spec)
+                                    ? RouteClaim.NOT_STICKY
+                                    : "");
             boolean allowsTunnels = spec.settings().value(Label.HTTPS_TUNNELS);
             return new RouteClaim(
                     routes.stream()

@@ -70,7 +70,8 @@ public record RouteStatus(
                                 .orElseGet(() -> Certificate.requested(route.host())),
                         Objects.requireNonNull(hosts.get(route.host())));
                 RouteStatus status = of(route, service, ready, job);
-                boolean lacksStickiness = status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);
+                boolean lacksStickiness =
+                        status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);
                 all.add(closedByAuth(route, claim, view)
                         .or(() -> lacksStickiness ? Optional.of(claim.problem()) : Optional.empty())
                         .map(status::withProblem)

@@ -1,8 +1,7 @@
 package io.panal.core.route;
 
-import io.panal.core.model.TraefikFiles;
-import io.panal.core.codec.Release;
 import io.panal.core.access.ServiceBindings;
+import io.panal.core.codec.Release;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Label;
@@ -13,6 +12,7 @@ import io.panal.core.model.RouteRule;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
 import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,9 @@ public final class Routes {
         RouteClaim claim = spec.routeClaim();
         return claim.routes().isEmpty()
                 ? List.of()
-                : new TraefikEntryPoints(view.httpsSettings(), filesInUse(view)).admitted(spec).routes();
+                : new TraefikEntryPoints(view.httpsSettings(), filesInUse(view))
+                        .admitted(spec)
+                        .routes();
     }
 
     /// The routes that nodes serve for a service, or why they serve none.
@@ -52,8 +54,7 @@ public final class Routes {
             return claim.refused("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
         }
         return Release.neededBy(claim.routes())
-                .filter(needed -> view.nodes().all().stream()
-                        .anyMatch(node -> Release.isOlder(node.release(), needed)))
+                .filter(needed -> view.nodes().all().stream().anyMatch(node -> Release.isOlder(node.release(), needed)))
                 .map(needed -> claim.refused("its middlewares need Panal %s on all nodes".formatted(needed)))
                 .orElse(claim);
     }
@@ -70,12 +71,15 @@ public final class Routes {
 
     private static TraefikFiles filesInUse(View view) {
         HttpsSettings settings = view.httpsSettings();
-        return settings.readsTraefikLabels() ? traefikFiles(settings, view).orElse(TraefikFiles.NONE) : TraefikFiles.NONE;
+        return settings.readsTraefikLabels()
+                ? traefikFiles(settings, view).orElse(TraefikFiles.NONE)
+                : TraefikFiles.NONE;
     }
 
     /// Middlewares and aliases reach neither into a deployer's stack nor out of it.
     private static RouteResolver resolver(ServiceSpec asker, View view) {
-        boolean isConfined = view.serviceNamed(asker.name()).filter(Service::isConfined).isPresent();
+        boolean isConfined =
+                view.serviceNamed(asker.name()).filter(Service::isConfined).isPresent();
         Predicate<Service> isNear = other -> Objects.equals(
                         other.spec().labels().get(Deployment.STACK),
                         asker.labels().get(Deployment.STACK))
@@ -117,8 +121,7 @@ public final class Routes {
     /// The ports at which proxies ask a service about the requests of others, in their order.
     public static List<Integer> authPorts(ServiceSpec spec, View view) {
         Stream<ServiceSpec> askers = view.servicesClaimingRoutes().isEmpty() ? Stream.empty() : askers(spec, view);
-        Stream<Integer> ofLabels = askers
-                .flatMap(asker ->
+        Stream<Integer> ofLabels = askers.flatMap(asker ->
                         RouteClaim.authServices(
                                         asker.labels(), view.httpsSettings().readsTraefikLabels())
                                 .stream()

@@ -75,7 +75,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         List<String> warnings = new ArrayList<>();
         // Traefik falls back to the default when the routers of a host disagree.
         List<String> names = Stream.concat(
-                        Stream.of(router.tlsOptions(), DEFAULT_TLS), open(router).map(EntryPoint::tlsOptions))
+                        Stream.of(router.tlsOptions(), DEFAULT_TLS),
+                        open(router).map(EntryPoint::tlsOptions))
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.toLowerCase(Locale.ROOT).replace(TraefikFiles.PROVIDER, ""))
                 .toList();
@@ -129,7 +130,8 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
     }
 
     private boolean isPublic(String name) {
-        boolean goesByPorts = files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
+        boolean goesByPorts =
+                files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
         return goesByPorts
                 ? find(name).anyMatch(entry -> entry.port() == 80 || entry.port() == 443)
                 : settings.traefikEntryPoints().stream().anyMatch(name::equalsIgnoreCase);

@@ -30,7 +30,8 @@ final class TraefikRoutes {
 
     /// @param owner the service whose labels define it; empty if it is of [TraefikFiles]
     /// @param scope resolves what the middleware names
-    private record Definition(String name, TraefikMiddleware middleware, Optional<ServiceSpec> owner, RouteResolver scope) {}
+    private record Definition(
+            String name, TraefikMiddleware middleware, Optional<ServiceSpec> owner, RouteResolver scope) {}
 
     private final RouteResolver resolver;
     private final ServiceSpec spec;
@@ -130,8 +131,9 @@ final class TraefikRoutes {
                     .anyMatch(key -> route.keys().stream().anyMatch(mine -> mine.startsWith(key)));
             boolean mayCover = covers || other.mayMatch(route.host());
             if ((covers && other.priority() > router.priority()) || (mayCover && mayGuard(other, router, route))) {
-                throw new IllegalArgumentException("Traefik's router %s comes first for requests to %s, and may protect it"
-                        .formatted(Printable.line(name, 100), route.name()));
+                throw new IllegalArgumentException(
+                        "Traefik's router %s comes first for requests to %s, and may protect it"
+                                .formatted(Printable.line(name, 100), route.name()));
             }
         });
     }
@@ -187,7 +189,8 @@ final class TraefikRoutes {
                                 .filter(other -> !other.name().equals(spec.name())))
                 .toList();
         if (isStored && (owners.isEmpty() || name.endsWith(TraefikFiles.PROVIDER))) {
-            TraefikMiddleware stored = Objects.requireNonNull(files.middlewares().get(name));
+            TraefikMiddleware stored =
+                    Objects.requireNonNull(files.middlewares().get(name));
             return new Definition(name, stored.withUsers(files.users()), Optional.empty(), scope);
         }
         if (owners.isEmpty()) {
@@ -206,7 +209,10 @@ final class TraefikRoutes {
             }
         }
         return new Definition(
-                name, scope.isConfined() ? first : first.withUsers(files.users()), Optional.of(owners.getFirst()), scope);
+                name,
+                scope.isConfined() ? first : first.withUsers(files.users()),
+                Optional.of(owners.getFirst()),
+                scope);
     }
 
     private Stream<RouteRule> rules(Definition definition, Route route) {

@@ -25,14 +25,19 @@ public final class UncarriedVolumes {
     /// volume, each server has its own.
     ///
     /// @param isAllowed whether the service may run on a node
-    public static Optional<String> refusal(VolumeUse use, Predicate<Node> isAllowed, UnclaimedVolumes unclaimed, View view) {
+    public static Optional<String> refusal(
+            VolumeUse use, Predicate<Node> isAllowed, UnclaimedVolumes unclaimed, View view) {
         List<Node> holders = unclaimed.inDocker(use.name(), view);
-        if (holders.isEmpty() || ignoresDocker(use.labels()) || view.nodes().all().stream().noneMatch(isAllowed)) {
+        if (holders.isEmpty()
+                || ignoresDocker(use.labels())
+                || view.nodes().all().stream().noneMatch(isAllowed)) {
             return Optional.empty();
         }
         Optional<Id<Node>> owner = view.volumeNamed(use.name()).flatMap(Volume::owner);
         boolean isInPanal = unclaimed.isShared(use.name(), view)
-                || !unclaimed.holders(List.of(use.name()), Volume.Content.FILLED, view).isEmpty();
+                || !unclaimed
+                        .holders(List.of(use.name()), Volume.Content.FILLED, view)
+                        .isEmpty();
         List<String> servers = holders.stream()
                 .filter(node -> (use.isPinned() || use.mayFollow())
                         ? owner.map(node.id()::equals).orElse(!isInPanal)
@@ -71,7 +76,11 @@ public final class UncarriedVolumes {
 
     /// Whether the leader has had a node's report of a hand-over.
     public static boolean isInPanalOn(String name, Id<Node> node, UnclaimedVolumes unclaimed, View view) {
-        return unclaimed.inDocker(name, view).stream().noneMatch(holder -> holder.id().equals(node))
-                && (unclaimed.has(node, name) || view.volumeNamed(name).filter(volume -> volume.isOwnedBy(node)).isPresent());
+        return unclaimed.inDocker(name, view).stream()
+                        .noneMatch(holder -> holder.id().equals(node))
+                && (unclaimed.has(node, name)
+                        || view.volumeNamed(name)
+                                .filter(volume -> volume.isOwnedBy(node))
+                                .isPresent());
     }
 }

@@ -1,11 +1,5 @@
 package io.panal.core.manager;
 
-import io.panal.core.model.Route;
-import io.panal.core.model.RouteRule;
-import io.panal.core.model.RouteClaim;
-import io.panal.core.model.TraefikMiddleware;
-import io.panal.core.model.TraefikFiles;
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +20,12 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.RouteRule;
 import io.panal.core.model.Service;
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.model.TraefikMiddleware;
 import io.panal.core.model.User;
 import io.panal.core.model.Volume;
 import io.panal.core.route.Routes;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -475,7 +475,9 @@ class DeployerTest {
     void traefiksFilesGuardADeployersRouteAndAreNotTheDeployersToUseOrReplace() {
         var files = new TraefikFiles(
                 Map.of("shop-sso", new TraefikMiddleware(Map.of("forwardauth.address", "http://login:4181"))),
-                Map.of("admin@file", RouteClaim.Router.of(Map.of("rule", "Host(`a.shop.test`) && Path(`/admin`)"), 1, false)),
+                Map.of(
+                        "admin@file",
+                        RouteClaim.Router.of(Map.of("rule", "Host(`a.shop.test`) && Path(`/admin`)"), 1, false)),
                 Map.of(),
                 Map.of(),
                 Map.of("safe", new TraefikFiles.EntryPoint(443, true, false, List.of("shop-sso"), "")),
@@ -491,13 +493,21 @@ class DeployerTest {
         done(naming.apply("files"));
         String router =
                 "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.services.a.loadbalancer.server.port':'80',";
-        byAna(creation("shop_site", spec("labels", router.replace("a.shop", "b.shop") + "'traefik.http.routers.a.middlewares':'shop-sso'")));
-        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem()).contains("no service defines");
+        byAna(creation(
+                "shop_site",
+                spec(
+                        "labels",
+                        router.replace("a.shop", "b.shop") + "'traefik.http.routers.a.middlewares':'shop-sso'")));
+        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem())
+                .contains("no service defines");
 
         byAna(creation("shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
         byAna(creation("shop_login", spec("", "")));
         done(creation("login", spec("", "")));
-        assertThat(Routes.served(service("shop_web").spec(), cluster.view).routes().getFirst().rules())
+        assertThat(Routes.served(service("shop_web").spec(), cluster.view)
+                        .routes()
+                        .getFirst()
+                        .rules())
                 .containsExactly(new RouteRule.ForwardAuth("login", 4181, "/", List.of()));
         assertThat(authPorts("login")).containsExactly(4181);
         assertThat(Routes.closed(cluster.view)).extracting(Route::name).containsExactly("a.shop.test/admin$");

@@ -1,13 +1,10 @@
 package io.panal.core.manager;
 
-import io.panal.core.manager.control.MixedReleases;
-import io.panal.core.route.Routes;
-import io.panal.core.store.Batch;
-import io.panal.core.store.View;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
@@ -19,6 +16,9 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.RouteStatus;
+import io.panal.core.route.Routes;
+import io.panal.core.store.Batch;
+import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -204,8 +204,13 @@ class RoutesTest {
     @Test
     void anOlderNodeGetsNeitherNewRulesNorTraefiksFiles() {
         set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        ServiceSpec spec = FakeCluster.replicated("blog", 1, "blog", TRAEFIK.replace("\"80\"",
-                "\"80\", \"traefik.http.routers.r.middlewares\": \"p\", \"traefik.http.middlewares.p.addprefix.prefix\": \"/p\""));
+        ServiceSpec spec = FakeCluster.replicated(
+                "blog",
+                1,
+                "blog",
+                TRAEFIK.replace(
+                        "\"80\"",
+                        "\"80\", \"traefik.http.routers.r.middlewares\": \"p\", \"traefik.http.middlewares.p.addprefix.prefix\": \"/p\""));
         cluster.create(spec);
         assertThat(served()).containsExactly("a.test 1");
 

@@ -53,7 +53,10 @@ public record MountTable(List<Mount> mounts) {
     /// @param file the `mountinfo` of any process
     public static MountTable read(Path file) throws IOException {
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        return new MountTable(Stream.of(text.split("\n")).filter(line -> !line.isEmpty()).map(Mount::parse).toList());
+        return new MountTable(Stream.of(text.split("\n"))
+                .filter(line -> !line.isEmpty())
+                .map(Mount::parse)
+                .toList());
     }
 
     /// The mount on which a path lies. The last mount at a place hides the earlier ones.

@@ -51,7 +51,8 @@ class CarryIT {
         docker.start(place, "two");
         panal("swarm init --advertise-addr " + place.address("one")).must();
         String token = panal("swarm join-token -q worker").must();
-        place.panal("two", "swarm", "join", "--token", token, place.address("one") + ":2377").must();
+        place.panal("two", "swarm", "join", "--token", token, place.address("one") + ":2377")
+                .must();
         awaitWorker();
     }
 
@@ -77,25 +78,31 @@ class CarryIT {
 
     /// Gives Docker a volume whose one row is the machine's name.
     private void fill(String machine, String names) {
-        on(machine, "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER));
+        on(
+                machine,
+                "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER));
     }
 
     /// A service without an image starts nothing while the leader does not know yet.
     private void awaitRefusal(String volume, String servers) {
         Eventually.asserted(() -> {
-            Ran created = panal("service create -d --name probe --mode global --no-resolve-image --mount src=%s,dst=/data %s-absent"
-                    .formatted(volume, image));
+            Ran created = panal(
+                    "service create -d --name probe --mode global --no-resolve-image --mount src=%s,dst=/data %s-absent"
+                            .formatted(volume, image));
             panal("service rm probe");
             assertRefused(created, "volume %s is still in Docker on %s:".formatted(volume, servers));
         });
     }
 
     private Ran service(String name, String options) {
-        return panal("service create -d --stop-signal KILL --name %s %s %s sleep 100000".formatted(name, options, image));
+        return panal(
+                "service create -d --stop-signal KILL --name %s %s %s sleep 100000".formatted(name, options, image));
     }
 
     private void awaitTasks(String service, String text) {
-        Eventually.asserted(() -> assertThat(panal("service ps --no-trunc --format {{.Node}}:{{.CurrentState}}:{{.Error}} " + service).must())
+        Eventually.asserted(() -> assertThat(
+                        panal("service ps --no-trunc --format {{.Node}}:{{.CurrentState}}:{{.Error}} " + service)
+                                .must())
                 .contains(text));
     }
 
@@ -110,7 +117,8 @@ class CarryIT {
 
     @Test
     void aDatabaseKeepsItsRowsThereAndBackAndThereAgain() throws IOException {
-        String file = Files.writeString(place.storage().resolve("shop.yml"), STACK.formatted(image)).toString();
+        String file = Files.writeString(place.storage().resolve("shop.yml"), STACK.formatted(image))
+                .toString();
         Supplier<Ran> deploy = () -> place.docker("one", "stack", "deploy", "-c", file, "shop");
         fill("one", "shop_db");
         fill("two", "shop_db");
@@ -120,7 +128,8 @@ class CarryIT {
         awaitRefusal("shop_db", "one and two");
 
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
-        assertThat(panal("volume carry --list shop_db").must()).containsPattern("one +shop_db +Unused *\ntwo +shop_db +In use +db:/data");
+        assertThat(panal("volume carry --list shop_db").must())
+                .containsPattern("one +shop_db +Unused *\ntwo +shop_db +In use +db:/data");
         assertRefused(panal("volume carry shop_db"), "on one and two", "--node");
         assertRefused(panal("volume carry --node two shop_db"), "Docker's container db runs");
         on("two", "docker kill db; docker wait db");
@@ -158,7 +167,8 @@ class CarryIT {
         panal("volume carry --node one logs").must();
         awaitRefusal("logs", "two");
         // Only the node knows this name.
-        service("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data").must();
+        service("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data")
+                .must();
         awaitTasks("named", "`panal volume carry of-two`");
         on("two", "test ! -e " + PANAL + "of-two");
 
@@ -173,7 +183,8 @@ class CarryIT {
     void aTaskThatFindsANodeLaterWaitsForTheFiles() {
         fill("two", "queue");
         awaitRefusal("queue", "two");
-        service("queue", "--constraint node.labels.open==yes --mount src=queue,dst=/data").must();
+        service("queue", "--constraint node.labels.open==yes --mount src=queue,dst=/data")
+                .must();
         panal("node update --label-add open=yes one").must();
         awaitTasks("queue", "`panal volume carry --node two queue`");
         assertThat(panal("volume ls -q").must()).doesNotContain("queue");
@@ -189,14 +200,18 @@ class CarryIT {
     void aLabelLetsAVolumeBeginEmptyAndThenNeitherSideIsOverwritten() {
         fill("two", "cache");
         awaitRefusal("cache", "two");
-        service("cache", "--constraint node.hostname==two --mount src=cache,dst=/data,volume-label=io.panal.volume.ignore-docker=true").must();
+        service(
+                        "cache",
+                        "--constraint node.hostname==two --mount src=cache,dst=/data,volume-label=io.panal.volume.ignore-docker=true")
+                .must();
         awaitTasks("cache", "two:Running");
         panal("service rm cache").must();
         on("two", "echo panal >>" + PANAL + "cache/_data/rows");
 
         assertRefused(panal("volume carry cache"), "nothing is overwritten");
         Eventually.asserted(() -> assertRefused(panal("volume carry --back cache"), "nothing is overwritten"));
-        assertThat(on("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL))).isEqualTo("two\npanal");
+        assertThat(on("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL)))
+                .isEqualTo("two\npanal");
     }
 
     @Test
@@ -210,11 +225,14 @@ class CarryIT {
         assertThat(panal("volume carry --as found " + name).must()).contains("already");
         assertRefused(panal("volume carry --as other " + name), "Docker has no files");
         assertRefused(panal("volume carry --as ../up " + name), "no name for a volume");
-        assertThat(place.docker("two", "run", "--name", "reader", "-v", "found:/data", image, "cat", "/data/rows").must()).isEqualTo("row");
+        assertThat(place.docker("two", "run", "--name", "reader", "-v", "found:/data", image, "cat", "/data/rows")
+                        .must())
+                .isEqualTo("row");
         panal("volume carry --back --node two found").must();
         assertThat(place.docker("two", "start", "reader").status()).isNotZero();
         on("two", "test ! -e " + PANAL + "found/_data");
-        assertThat(on("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows")).isEqualTo("row");
+        assertThat(on("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows"))
+                .isEqualTo("row");
     }
 
     @Test
@@ -226,9 +244,11 @@ class CarryIT {
                 docker exec user touch /share/file
                 mkdir -p %2$sfar; mount -t tmpfs tmpfs %2$sfar""".formatted(DOCKER, PANAL, image));
 
-        assertRefused(panal("volume carry far bound absent"), "different file systems", "has it mounted", "has no files");
+        assertRefused(
+                panal("volume carry far bound absent"), "different file systems", "has it mounted", "has no files");
         assertThat(panal("volume carry --list").said()).contains("Warning: far on two", "Nothing to carry");
-        service("share", "--constraint node.hostname==two --mount src=share,dst=/data").must();
+        service("share", "--constraint node.hostname==two --mount src=share,dst=/data")
+                .must();
         awaitTasks("share", "two:Running");
         panal("service rm share").must();
         on("two", "docker rm -f user; cat " + DOCKER + "{far,bound}/_data/rows");
@@ -255,8 +275,12 @@ class CarryIT {
                 String line = "volume carry --node two " + (side.equals(DOCKER) ? "--back " : "") + names;
                 Future<Ran> rival = threads.submit(() -> panal(line));
                 String said = panal(line).must() + "\n" + rival.get().must();
-                assertThat(said.lines().filter(each -> each.contains("is now"))).isNotEmpty().doesNotHaveDuplicates();
-                assertThat(on("two", "cat " + side + "many*/_data/rows").lines()).hasSize(20).containsOnly("two");
+                assertThat(said.lines().filter(each -> each.contains("is now")))
+                        .isNotEmpty()
+                        .doesNotHaveDuplicates();
+                assertThat(on("two", "cat " + side + "many*/_data/rows").lines())
+                        .hasSize(20)
+                        .containsOnly("two");
             }
         }
     }
@@ -267,7 +291,8 @@ class CarryIT {
         on("one", "kill -STOP $(cat /run/docker.pid)");
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Ran> carry = threads.submit(() -> panal("volume carry --node one late"));
-            service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data").must();
+            service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data")
+                    .must();
             awaitTasks("fresh", "one:Running");
             assertRefused(carry.get(), "Docker does not answer");
         } finally {

@@ -624,12 +624,17 @@ class HttpsIT {
                         + " --entrypoints.safe.http.middlewares=password@file")
                 .must();
         create("judge", "--replicas=1").must();
-        create("wiki", "-l traefik.http.routers.r.rule=Host(`wiki.test`) -l traefik.http.routers.r.middlewares=sso@file"
-                        + " -l traefik.http.services.s.loadbalancer.server.port=8080")
+        create(
+                        "wiki",
+                        "-l traefik.http.routers.r.rule=Host(`wiki.test`) -l traefik.http.routers.r.middlewares=sso@file"
+                                + " -l traefik.http.services.s.loadbalancer.server.port=8080")
                 .must();
         assertThat(panal("route preview").must()).containsPattern("wiki.test +8080 +users, auth +ok");
 
-        assertThat(place.inside("a", "panal route settings --traefik-labels --traefik-from unix:///run/panal/docker.sock").must())
+        assertThat(place.inside(
+                                "a",
+                                "panal route settings --traefik-labels --traefik-from unix:///run/panal/docker.sock")
+                        .must())
                 .contains("wiki.test leads to wiki");
         panal("route settings --traefik-labels=false").must();
         assertThat(panal("route settings --traefik-service=edge").must()).containsPattern("labels: +no");
@@ -637,10 +642,14 @@ class HttpsIT {
         panal("route settings --traefik-labels").must();
 
         awaitResponse("wiki.test", "/", "needs a password");
-        Eventually.asserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana").said())
+        Eventually.asserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
+                        .said())
                 .contains("\"name\":\"wiki\""));
-        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").must()).contains("sign in");
-        assertThat(docker("info --format json").must()).contains("traefik-files").doesNotContain(user, "traefik-labels");
+        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").must())
+                .contains("sign in");
+        assertThat(docker("info --format json").must())
+                .contains("traefik-files")
+                .doesNotContain(user, "traefik-labels");
         String secret = docker("secret ls -q -f name=panal-traefik").must().strip();
         assertThat(secret).hasLineCount(1);
         assertThat(docker("secret rm " + secret).err()).contains("in use by `panal route settings`");

@@ -116,7 +116,8 @@ class ManualIT {
             place.machine("kill", "server-3").must();
         });
 
-        assertThat(manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db")).isNotEqualTo("server-3");
+        assertThat(manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db"))
+                .isNotEqualTo("server-3");
     }
 
     private void assertThatTheShopIsReady() {
@@ -157,7 +158,8 @@ class ManualIT {
         place.machine("start", "server-3").must();
         String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
         place.inside(FIRST, withoutStandby, Duration.ofMinutes(5)).must();
-        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}").lines())
+        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+                        .lines())
                 .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
         moveToLastServer("shop_db");
         place.machine("kill", "server-3").must();

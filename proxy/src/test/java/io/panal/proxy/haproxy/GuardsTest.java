@@ -159,7 +159,8 @@ class GuardsTest {
     }
 
     private void serve(List<ServiceSpec> specs) throws Exception {
-        RouteResolver resolver = RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
+        RouteResolver resolver =
+                RouteResolver.among(specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")));
         var task = new NetworkOrders.Backend("task", "127.0.0.1", List.of());
         List<NetworkOrders.Balanced> balanced = specs.stream()
                 .map(spec -> new NetworkOrders.Balanced(

@@ -153,7 +153,9 @@ public final class Carrier {
     /// Where Docker has the files for a name: a volume may have gone back under another one.
     private Path source(Path root, String name) throws IOException {
         Path same = data(root, name);
-        return DockerHost.state(same) == State.CARRIED ? volumes.placeInDocker(name).orElse(same) : same;
+        return DockerHost.state(same) == State.CARRIED
+                ? volumes.placeInDocker(name).orElse(same)
+                : same;
     }
 
     private State stateInPanal(String name) throws IOException {
@@ -179,7 +181,9 @@ public final class Carrier {
     /// @param request empty asks for the list
     public Response respond(Optional<Carry> request) throws InterruptedException {
         try {
-            return request.isEmpty() ? new Response(list(), false, "") : new Response(List.of(), carry(request.get()), "");
+            return request.isEmpty()
+                    ? new Response(list(), false, "")
+                    : new Response(List.of(), carry(request.get()), "");
         } catch (IOException failed) {
             return Response.failed(String.valueOf(failed.getMessage()));
         }
@@ -192,14 +196,17 @@ public final class Carrier {
             return List.of();
         }
         Optional<DockerEngine> engine = docker.engine();
-        Map<String, List<DockerVolume.User>> containers = engine.isEmpty() ? Map.of() : engine.get().users();
+        Map<String, List<DockerVolume.User>> containers =
+                engine.isEmpty() ? Map.of() : engine.get().users();
         Map<String, State> states = new TreeMap<>();
         for (String name : names(root.get()).toList()) {
             if (Files.isDirectory(root.get().resolve(name))) {
                 states.put(name, DockerHost.state(data(root.get(), name)));
             }
         }
-        for (DockerEngine.Described volume : engine.isEmpty() ? List.<DockerEngine.Described>of() : engine.get().volumes()) {
+        for (DockerEngine.Described volume : engine.isEmpty()
+                ? List.<DockerEngine.Described>of()
+                : engine.get().volumes()) {
             if (volume.isLocal()) {
                 requireIn(root.get(), volume);
             } else {
@@ -213,9 +220,11 @@ public final class Carrier {
             Optional<String> obstacle = isPresent(volume.getValue())
                     ? obstacleInPanal(data(root.get(), name), name, renames)
                     : Optional.empty();
-            found.add(new DockerVolume(name, volume.getValue(), obstacle.orElse(""), containers.getOrDefault(name, List.of())));
+            found.add(new DockerVolume(
+                    name, volume.getValue(), obstacle.orElse(""), containers.getOrDefault(name, List.of())));
         }
-        found.sort(Comparator.comparing(volume -> Volumes.isUnnamed(volume.name()) && volume.users().isEmpty()));
+        found.sort(Comparator.comparing(
+                volume -> Volumes.isUnnamed(volume.name()) && volume.users().isEmpty()));
         return found.stream().limit(LISTED_MAX).toList();
     }
 
@@ -238,7 +247,8 @@ public final class Carrier {
 
     private static void requireIn(Path root, DockerEngine.Described volume) throws IOException {
         if (!volume.isLocal()) {
-            throw new IOException("Docker's volume belongs to the plugin %s: copy the files with a container".formatted(volume.driver()));
+            throw new IOException("Docker's volume belongs to the plugin %s: copy the files with a container"
+                    .formatted(volume.driver()));
         }
         Path actual = Path.of(volume.mountpoint()).resolveSibling("").resolveSibling("");
         if (!Files.isDirectory(actual) || !Files.isSameFile(actual, root)) {
@@ -251,7 +261,8 @@ public final class Carrier {
     private boolean carry(Carry carry) throws IOException, InterruptedException {
         for (String name : List.of(carry.name(), carry.newName())) {
             if (!Volumes.isName(name)) {
-                throw new IOException("\"%s\" is no name for a volume: use 2 or more of [a-zA-Z0-9_.-]".formatted(name));
+                throw new IOException(
+                        "\"%s\" is no name for a volume: use 2 or more of [a-zA-Z0-9_.-]".formatted(name));
             }
         }
         Path root = root().orElseThrow(() -> new IOException(
@@ -267,8 +278,10 @@ public final class Carrier {
             lock.unlock();
         }
         if (isChanged) {
-            LOG.log(Level.INFO, () -> "volume carried name=%s as=%s to=%s"
-                    .formatted(carry.name(), carry.newName(), carry.isBack() ? "docker" : "panal"));
+            LOG.log(
+                    Level.INFO,
+                    () -> "volume carried name=%s as=%s to=%s"
+                            .formatted(carry.name(), carry.newName(), carry.isBack() ? "docker" : "panal"));
         }
         Optional<Pins> swarm = pins;
         if (swarm.isPresent()) {
@@ -285,7 +298,8 @@ public final class Carrier {
         Path from = source(root, carry.name());
         String name = Volumes.nameOf(from);
         Optional<DockerEngine> engine = docker.engine();
-        Optional<DockerEngine.Described> known = engine.isEmpty() ? Optional.empty() : engine.get().find(name);
+        Optional<DockerEngine.Described> known =
+                engine.isEmpty() ? Optional.empty() : engine.get().find(name);
         Map<String, String> labels = new TreeMap<>();
         if (known.isPresent()) {
             requireIn(root, known.get());
@@ -356,7 +370,11 @@ public final class Carrier {
             DockerEngine engine = docker.engine()
                     .orElseThrow(() -> new IOException("Docker does not run on that server: start it first"));
             var _ = stoppedUsers(engine, carry.newName());
-            requireIn(root, engine.create(carry.newName(), labelsFor(carry.newName(), volume.get().labels())));
+            requireIn(
+                    root,
+                    engine.create(
+                            carry.newName(),
+                            labelsFor(carry.newName(), volume.get().labels())));
         }
         return () -> back(carry, to);
     }
@@ -375,7 +393,8 @@ public final class Carrier {
         refuseUsed(name, true);
         Renames renames = Renames.read();
         Optional<Pins> swarm = pins;
-        Optional<DurableFile> note = swarm.isEmpty() ? Optional.empty() : swarm.get().leaving(name);
+        Optional<DurableFile> note =
+                swarm.isEmpty() ? Optional.empty() : swarm.get().leaving(name);
         try {
             volumes.exchange(name, Map.of(), to, from -> renames.rename(from, to));
             try {

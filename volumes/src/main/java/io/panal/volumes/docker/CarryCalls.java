@@ -6,7 +6,6 @@ import io.panal.core.api.Lookup;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.manager.control.Response;
 import io.panal.core.manager.control.VolumeRequest;
 import io.panal.core.model.Id;
@@ -45,12 +44,19 @@ public record CarryCalls(Carrier local, Managers swarm) {
         Response submit(Command command) throws IOException;
 
         /// Has a node run [Carrier#respond].
-        Carrier.Response askCarrier(Id<Node> node, Optional<Carrier.Carry> request) throws IOException, InterruptedException;
+        Carrier.Response askCarrier(Id<Node> node, Optional<Carrier.Carry> request)
+                throws IOException, InterruptedException;
     }
 
     public void routes(Router router) {
-        router.on("GET", "/panal/docker/volumes", call -> respond(call, Interrupts.callOrFail(this::list, "context canceled")))
-                .on("POST", "/panal/volumes/{name}/carry", call -> respond(call, Interrupts.callOrFail(() -> carry(call), "context canceled")));
+        router.on(
+                        "GET",
+                        "/panal/docker/volumes",
+                        call -> respond(call, Interrupts.callOrFail(this::list, "context canceled")))
+                .on(
+                        "POST",
+                        "/panal/volumes/{name}/carry",
+                        call -> respond(call, Interrupts.callOrFail(() -> carry(call), "context canceled")));
     }
 
     private static void respond(Call call, Object body) throws IOException {
@@ -92,14 +98,16 @@ public record CarryCalls(Carrier local, Managers swarm) {
                     ? Carrier.Response.failed("the node is down: try again when it is back")
                     : swarm.askCarrier(node.id(), request);
         } catch (IOException failed) {
-            return Carrier.Response.failed("the node does not answer (%s): repeat the command".formatted(failed.getMessage()));
+            return Carrier.Response.failed(
+                    "the node does not answer (%s): repeat the command".formatted(failed.getMessage()));
         }
     }
 
     private Object carry(Call call) throws IOException, InterruptedException {
         String name = call.name("name");
         String newName = call.query().text("as");
-        var carry = new Carrier.Carry(name, newName.isEmpty() ? name : newName, call.query().isSet("back"));
+        var carry = new Carrier.Carry(
+                name, newName.isEmpty() ? name : newName, call.query().isSet("back"));
         String node = call.query().text("node");
         Carrier.Response response = node.isEmpty() ? local.respond(Optional.of(carry)) : carryOn(node, carry);
         if (!response.error().isEmpty()) {
@@ -122,7 +130,8 @@ public record CarryCalls(Carrier local, Managers swarm) {
         }
         Carrier.Response response = ask(List.of(node), Optional.of(carry)).getFirst();
         if (response.error().isEmpty() && !Volumes.isUnnamed(carry.inPanal())) {
-            awaitLeader(new Command.ChangeVolume(carry.inPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
+            awaitLeader(
+                    new Command.ChangeVolume(carry.inPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
         }
         return response;
     }

@@ -39,7 +39,9 @@ record DockerEngine(Path socket) {
     private record Listed(List<Described> volumes) {}
 
     List<Described> volumes() throws IOException {
-        return ask("GET /volumes", new byte[0], Listed.class).map(Listed::volumes).orElse(List.of());
+        return ask("GET /volumes", new byte[0], Listed.class)
+                .map(Listed::volumes)
+                .orElse(List.of());
     }
 
     Optional<Described> find(String name) throws IOException {
@@ -76,7 +78,9 @@ record DockerEngine(Path socket) {
     private <T> Optional<T> ask(String request, byte[] body, Class<T> type) throws IOException {
         Callable<Optional<T>> question = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
         try {
-            return Questions.askAll(List.of(socket), _ -> question, TIMEOUT).getFirst().get();
+            return Questions.askAll(List.of(socket), _ -> question, TIMEOUT)
+                    .getFirst()
+                    .get();
         } catch (CancellationException _) {
             throw new IOException("Docker does not answer at %s within %d s: restart or stop it, and try again"
                     .formatted(socket, TIMEOUT.toSeconds()));
@@ -85,7 +89,8 @@ record DockerEngine(Path socket) {
                     "could not ask Docker at %s (%s): see its log, or name its socket in the daemon's variable %s"
                             .formatted(
                                     socket,
-                                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage(),
+                                    Objects.requireNonNullElse(failed.getCause(), failed)
+                                            .getMessage(),
                                     DockerHost.SOCKET_VARIABLE),
                     failed);
         } catch (InterruptedException _) {

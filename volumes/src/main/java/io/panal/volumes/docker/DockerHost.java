@@ -41,7 +41,8 @@ public final class DockerHost {
             return Optional.empty();
         }
         try {
-            return Optional.of(Path.of(named.isEmpty() ? dataRoot() : named, "volumes").toRealPath());
+            return Optional.of(
+                    Path.of(named.isEmpty() ? dataRoot() : named, "volumes").toRealPath());
         } catch (IOException | InvalidPathException _) {
             return Optional.empty();
         }
@@ -54,7 +55,10 @@ public final class DockerHost {
     }
 
     private Optional<String> flag(String name) {
-        return lastArguments.stream().dropWhile(word -> !word.equals(name)).skip(1).findFirst();
+        return lastArguments.stream()
+                .dropWhile(word -> !word.equals(name))
+                .skip(1)
+                .findFirst();
     }
 
     /// Empty unless dockerd runs.
@@ -91,7 +95,9 @@ public final class DockerHost {
     private static Optional<String> member(Path file, String name) {
         try {
             return text(file)
-                    .map(json -> Codec.JSON.parse(json.getBytes(StandardCharsets.UTF_8)).path(name))
+                    .map(json -> Codec.JSON
+                            .parse(json.getBytes(StandardCharsets.UTF_8))
+                            .path(name))
                     .filter(JsonNode::isString)
                     .map(JsonNode::asString)
                     .filter(text -> !text.isEmpty());

@@ -37,7 +37,8 @@ record Renames(MountTable table) {
     Optional<String> obstacle(Path from, Path to) throws IOException {
         for (Path data : List.of(from, to)) {
             Path real = real(data);
-            if (Files.isSymbolicLink(data) || table.mounts().stream().anyMatch(mount -> mount.place().startsWith(real))) {
+            if (Files.isSymbolicLink(data)
+                    || table.mounts().stream().anyMatch(mount -> mount.place().startsWith(real))) {
                 return Optional.of("%s is a link or has a mount: give the service a bind mount of the real directory"
                         .formatted(data));
             }
@@ -67,7 +68,8 @@ record Renames(MountTable table) {
         Set<Path> seen = new HashSet<>();
         for (Path process : Directories.list(Path.of("/proc"))) {
             if (mounts(process, seen).stream()
-                    .anyMatch(mount -> mount.device().equals(location.device()) && mount.root().startsWith(location.path()))) {
+                    .anyMatch(mount -> mount.device().equals(location.device())
+                            && mount.root().startsWith(location.path()))) {
                 throw new IOException("process %s has it mounted: stop its container, or unmount it"
                         .formatted(process.getFileName()));
             }
@@ -96,7 +98,8 @@ record Renames(MountTable table) {
         Location target = location(to);
         return table.mounts().stream()
                 .filter(mount -> Stream.of(source, target)
-                        .allMatch(end -> end.isIn(mount) && table.under(end.through(mount)).equals(Optional.of(mount))))
+                        .allMatch(end -> end.isIn(mount)
+                                && table.under(end.through(mount)).equals(Optional.of(mount))))
                 .max(Comparator.comparingInt(mount -> mount.root().getNameCount()))
                 .map(mount -> new Route(source.through(mount), target.through(mount)));
     }

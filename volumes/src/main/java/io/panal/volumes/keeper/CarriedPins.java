@@ -43,7 +43,8 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
                 owner.send().isPresent()
                         || owner.backup().isPresent()
                         || owner.state() == Volume.State.REMOVING
-                        || (owner.state() == Volume.State.EXPECTED && !owner.arrival().isEmpty());
+                        || (owner.state() == Volume.State.EXPECTED
+                                && !owner.arrival().isEmpty());
             case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _ -> true;
             case VolumeOrder.KeepStandby _, VolumeOrder.DeleteStandby _ -> false;
         };

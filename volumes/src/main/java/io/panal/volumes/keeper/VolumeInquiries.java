@@ -78,7 +78,8 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, Carrier carri
             return switch (question) {
                 case Snapshots snapshots -> {
                     List<Backup> all = snapshots.read(setup);
-                    yield new Response(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "", Optional.empty());
+                    yield new Response(
+                            all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "", Optional.empty());
                 }
                 case Copies(String volume) -> new Response(List.of(), copies(volume), "", Optional.empty());
                 case OfDocker(var carry) -> new Response(List.of(), List.of(), "", Optional.of(carrier.respond(carry)));

@@ -29,14 +29,17 @@ class CarrierTest {
     }
 
     private Carrier carrier(Volumes ofPanal) {
-        var environment = Map.of(DockerHost.ROOT_VARIABLE, docker.toString(), DockerHost.SOCKET_VARIABLE, docker + "/absent.sock");
+        var environment = Map.of(
+                DockerHost.ROOT_VARIABLE, docker.toString(), DockerHost.SOCKET_VARIABLE, docker + "/absent.sock");
         return new Carrier(ofPanal, new DockerHost(docker, environment), _ -> {});
     }
 
     private void assertCarried() throws Exception {
         Carrier carrier = carrier(volumes);
         assertThat(carrier.uncarried()).containsExactly("db");
-        assertThat(carrier.respond(Optional.of(new Carrier.Carry("db", "db", false))).error()).isEmpty();
+        assertThat(carrier.respond(Optional.of(new Carrier.Carry("db", "db", false)))
+                        .error())
+                .isEmpty();
         assertThat(volumes.root().resolve("db/_data/rows")).hasContent("row");
         assertThat(carrier.uncarried()).isEmpty();
     }
@@ -52,7 +55,8 @@ class CarrierTest {
     void aHandOverThatEndsBeforeItsRenameLeavesNoEmptyVolume() throws Exception {
         volumes.exchange("db", Map.of(), data, _ -> {});
 
-        assertThatThrownBy(() -> volumes.ensure(Volumes.Wish.of("db"), Map.of())).hasMessageContaining("panal volume carry db");
+        assertThatThrownBy(() -> volumes.ensure(Volumes.Wish.of("db"), Map.of()))
+                .hasMessageContaining("panal volume carry db");
         assertCarried();
     }
 
@@ -65,6 +69,7 @@ class CarrierTest {
     void theReportOfAnOlderNodeNamesNoVolumeOfDocker() {
         byte[] older = Codec.BINARY.write(Map.of("Reports", List.of(), "Unclaimed", Map.of()));
 
-        assertThat(Codec.BINARY.readLimited(older, VolumeReports.class).inDocker()).isEmpty();
+        assertThat(Codec.BINARY.readLimited(older, VolumeReports.class).inDocker())
+                .isEmpty();
     }
 }

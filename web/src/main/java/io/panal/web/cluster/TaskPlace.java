@@ -1,9 +1,9 @@
 package io.panal.web.cluster;
 
-import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.OwnRights;
 import io.panal.client.json.JsonObject;
 import io.panal.core.access.Operation;
 import io.panal.http.HttpRefusal;

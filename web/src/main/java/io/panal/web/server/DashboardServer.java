@@ -1,7 +1,7 @@
 package io.panal.web.server;
 
-import io.panal.client.engine.OwnRights;
 import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.OwnRights;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
 import io.panal.http.Exchange;

@@ -1,8 +1,8 @@
 package io.panal.core.manager.control;
 
-import io.panal.core.codec.Since;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -248,7 +248,8 @@ public sealed interface Command {
     /// Stores the authority; if there is one, only adds the hosts to it.
     ///
     /// @param replaced the certificate of an authority that gives way to this one, and passes its hosts on
-    record PutUserAuthority(UserAuthority authority, @Since("0.3.0") Optional<String> replaced) implements Command {}
+    record PutUserAuthority(
+            UserAuthority authority, @Since("0.3.0") Optional<String> replaced) implements Command {}
 
     /// A command of a user who is no administrator. The leader judges it by the state that it would change.
     record OfUser(Id<User> user, Command command) implements Command {}

@@ -1,16 +1,15 @@
 package io.panal.core.manager.control;
 
-import io.panal.core.setting.Setting;
-import io.panal.core.model.Label;
-import java.util.List;
-import io.panal.core.model.TraefikFiles;
-import io.panal.core.model.Label;
 import io.panal.core.codec.Release;
 import io.panal.core.fence.Fences;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Label;
 import io.panal.core.model.Node;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.TraefikFiles;
+import io.panal.core.setting.Setting;
 import io.panal.core.store.View;
+import java.util.List;
 import java.util.Optional;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
@@ -29,9 +28,7 @@ public final class MixedReleases {
     public static Optional<Response> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> spec(command)
-                        .filter(MixedReleases::hasNewLabel)
-                        .map(_ -> Fences.RELEASE))
+                .or(() -> spec(command).filter(MixedReleases::hasNewLabel).map(_ -> Fences.RELEASE))
                 .or(() -> namesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(node.release(), needed))

@@ -227,7 +227,9 @@ final class RouteControl {
                 || !settings.readsTraefikLabels()
                 || (previous.readsTraefikLabels()
                         && previous.traefikSecret().equals(settings.traefikSecret())
-                        && previous.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS).equals(settings.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)))) {
+                        && previous.settings()
+                                .find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)
+                                .equals(settings.settings().find(Label.HTTPS_TRAEFIK_ENTRYPOINTS)))) {
             return wrong;
         }
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));

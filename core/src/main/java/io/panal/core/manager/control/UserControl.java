@@ -114,7 +114,8 @@ final class UserControl {
             case VolumeRequest.Move _, VolumeRequest.TakeOver _, VolumeRequest.Cancel _, VolumeRequest.Remove _ -> true;
             case VolumeRequest.BackUp backup -> backup.repository().isEmpty();
             case VolumeRequest.Verify check -> check.repository().isEmpty();
-            case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _, VolumeRequest.Carried _ -> false;
+            case VolumeRequest.Restore _, VolumeRequest.Adopt _, VolumeRequest.Forget _, VolumeRequest.Carried _ ->
+                false;
         };
     }
 }
