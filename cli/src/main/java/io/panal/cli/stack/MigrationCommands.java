@@ -22,7 +22,8 @@ import java.util.Set;
 /// `panal import` and `panal stack move`.
 public final class MigrationCommands {
     private static final String DOCKER = "unix:///run/docker.sock";
-    private static final String FROM = "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER);
+    private static final String FROM =
+            "--from string   Socket of Docker's manager (default \"%s\")\n".formatted(DOCKER);
     private static final Path LOCK = Path.of("/run/panal-migration.lock");
 
     private MigrationCommands() {}

@@ -1,7 +1,7 @@
 package io.panal.client.engine;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 
 /// Sends requests to a daemon, over a connection or to a simulated cluster.
 public interface EngineTransport extends AutoCloseable {

@@ -63,7 +63,8 @@ final class Copies {
         return copies;
     }
 
-    private static Map<String, JsonObject> needed(String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
+    private static Map<String, JsonObject> needed(
+            String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
         Map<String, JsonObject> needed = new TreeMap<>();
         all.forEach((name, object) -> needed.put(kind + name, object));
         needed.keySet().removeIf(isNeeded.negate());
@@ -83,7 +84,8 @@ final class Copies {
             if (present == null) {
                 changes.add(key + "=" + text);
             } else if (!present.equals(text)) {
-                findings.note(subject, "its label %s is %s in Docker, and stays %s in Panal".formatted(key, text, present));
+                findings.note(
+                        subject, "its label %s is %s in Docker, and stays %s in Panal".formatted(key, text, present));
             }
         });
         // A drain would stop what runs in Panal already.
@@ -128,7 +130,8 @@ final class Copies {
         JsonObject desired = traits(network);
         desired.map().entrySet().removeAll(traits(twin).map().entrySet());
         if (!desired.map().isEmpty() && network.text("Driver").equals("overlay")) {
-            findings.refuse(subject, DIFFERS.formatted(String.join(", ", desired.map().keySet())));
+            findings.refuse(
+                    subject, DIFFERS.formatted(String.join(", ", desired.map().keySet())));
         } else if (!subnets(twin).containsAll(subnets(network))) {
             findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(twin)));
         }
@@ -136,7 +139,8 @@ final class Copies {
 
     private void create(String subject, JsonObject network) {
         for (JsonObject other : panal.networks().values()) {
-            if (subnets(other).stream().anyMatch(taken -> subnets(network).stream().anyMatch(taken::overlaps))) {
+            if (subnets(other).stream()
+                    .anyMatch(taken -> subnets(network).stream().anyMatch(taken::overlaps))) {
                 findings.refuse(
                         subject,
                         "its subnet overlaps that of Panal's network %s: remove that one, or create this one in Panal with another subnet"
@@ -198,8 +202,9 @@ final class Copies {
     private static Optional<String> obstacleToReading(JsonObject secret, boolean canRead) {
         String name = secret.text("Spec.Name");
         if (!secret.text("Spec.Templating.Name").isEmpty()) {
-            return Optional.of("Docker does not give its template: run `panal secret create --template-driver golang %s FILE`"
-                    .formatted(name));
+            return Optional.of(
+                    "Docker does not give its template: run `panal secret create --template-driver golang %s FILE`"
+                            .formatted(name));
         }
         if (!secret.text("Spec.Driver.Name").isEmpty()) {
             return Optional.of("a plugin has its content: run `panal secret create %s FILE`".formatted(name));
@@ -212,7 +217,8 @@ final class Copies {
 
     void planImages(List<DockerService> services) throws IOException {
         var images = new ImageCopies(swarms);
-        for (String image : services.stream().map(DockerService::image).distinct().toList()) {
+        for (String image :
+                services.stream().map(DockerService::image).distinct().toList()) {
             String subject = ImageCopies.subject(image);
             switch (images.source(image, findings)) {
                 case REGISTRY -> steps.add(new Step(subject, "from its registry", () -> images.pull(image)));

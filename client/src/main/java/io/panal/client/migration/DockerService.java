@@ -79,8 +79,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
 
     /// Whether it runs once. Creating it in Panal, or changing it in Docker, would run it again.
     boolean isJob() {
-        return object.has("JobStatus")
-                || (!isMarked() && !isRunning() && ProgressState.finished(object, tasks) > 0);
+        return object.has("JobStatus") || (!isMarked() && !isRunning() && ProgressState.finished(object, tasks) > 0);
     }
 
     boolean isMarked() {

@@ -55,7 +55,8 @@ public final class MoveToDocker {
             } else if (!service.isJob() && survey.panal().services().containsKey(service.name())) {
                 findings.refuse(
                         service.subject(),
-                        "it is deployed in both swarms: run `panal stack move --stop-only %s` first".formatted(service.stack()));
+                        "it is deployed in both swarms: run `panal stack move --stop-only %s` first"
+                                .formatted(service.stack()));
             }
         }
         findings.requireNoObstacle();
@@ -98,7 +99,8 @@ public final class MoveToDocker {
             }
             volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);
             volumes.stream()
-                    .filter(held -> held.name().equals(name) && isIn(held, survey.volumes(), DockerVolumes.State.FILLED))
+                    .filter(held ->
+                            held.name().equals(name) && isIn(held, survey.volumes(), DockerVolumes.State.FILLED))
                     .forEach(held -> findings.refuse(
                             held.subject(),
                             "Docker has other files under this name: remove them, or use `panal volume move`"));
@@ -145,7 +147,8 @@ public final class MoveToDocker {
                 .toList();
         Duration began = swarms.session().elapsed();
         while (hasEndingTasks()
-                || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker()).isEmpty()) {
+                || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
+                        .isEmpty()) {
             if (swarms.hasPassed(began, request.timeout())) {
                 throw new IOException("the tasks have not ended in time");
             }
@@ -173,8 +176,8 @@ public final class MoveToDocker {
                 .filter(held -> held.isAnonymous() && isIn(held, listing, DockerVolumes.State.FILLED))
                 .filter(held -> held.in(listing).filter(Found::isAnonymous).isPresent())
                 .toList();
-        List<String> failures =
-                swarms.carry(nameless.stream().map(held -> held.toPanal(listing)).toList());
+        List<String> failures = swarms.carry(
+                nameless.stream().map(held -> held.toPanal(listing)).toList());
         if (failures.isEmpty()) {
             failures = swarms.carry(volumes.stream()
                     .filter(held -> nameless.contains(held) || !isIn(held, listing, DockerVolumes.State.FILLED))

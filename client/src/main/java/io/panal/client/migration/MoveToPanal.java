@@ -68,7 +68,8 @@ public final class MoveToPanal {
                     .volumes()) {
                 new ServiceChecks(survey, findings).requireHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
-                        .formatted(held.node(), held.isAnonymous() ? "--as " + held.name() + " " : "", held.dockerName()));
+                        .formatted(
+                                held.node(), held.isAnonymous() ? "--as " + held.name() + " " : "", held.dockerName()));
             }
         }
         findings.requireNoObstacle();
@@ -98,7 +99,8 @@ public final class MoveToPanal {
             findings.requireNoObstacle();
             return first;
         }
-        Set<String> needs = first.starting().stream().flatMap(ServicePlan::needs).collect(Collectors.toSet());
+        Set<String> needs =
+                first.starting().stream().flatMap(ServicePlan::needs).collect(Collectors.toSet());
         Copies copies = Copies.plan(swarms, first.survey(), needs::contains, findings);
         copies.steps().forEach(step -> findings.refuse(step.subject(), "it is not copied yet: run `panal import`"));
         findings.requireNoObstacle();
@@ -137,7 +139,10 @@ public final class MoveToPanal {
         checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);
-            plan.container().put("Image", new ImageCopies(swarms).nameInPanal(plan.service().image()));
+            plan.container()
+                    .put(
+                            "Image",
+                            new ImageCopies(swarms).nameInPanal(plan.service().image()));
         }
         return new Plan(survey, lasting(survey), plans);
     }
@@ -174,7 +179,8 @@ public final class MoveToPanal {
             swarms.pause();
             List<DockerService> live = live(plan);
             if (!live.isEmpty() && swarms.hasPassed(began, request.timeout())) {
-                throw new IOException("Docker has not stopped " + live.getFirst().subject());
+                throw new IOException(
+                        "Docker has not stopped " + live.getFirst().subject());
             }
             List<StackGroup> ended = waiting.stream()
                     .filter(group -> live.stream()
@@ -186,14 +192,16 @@ public final class MoveToPanal {
                     plan.survey(),
                     plan.starting().stream()
                             .filter(next -> ended.stream()
-                                    .anyMatch(group -> group.stacks().contains(next.service().stack())))
+                                    .anyMatch(group -> group.stacks()
+                                            .contains(next.service().stack())))
                             .toList());
         }
         return failures;
     }
 
     private List<DockerService> live(Plan plan) throws IOException {
-        Set<String> ids = TaskWaits.liveServices(swarms.docker(), plan.services(), plan.survey().docker());
+        Set<String> ids = TaskWaits.liveServices(
+                swarms.docker(), plan.services(), plan.survey().docker());
         return plan.services().stream()
                 .filter(service -> ids.contains(service.id()))
                 .toList();
@@ -227,7 +235,9 @@ public final class MoveToPanal {
         } catch (RefusedException refused) {
             // After a change of the leader or a move from another manager, the service may well be there.
             if (refused.kind() == RefusedException.Kind.UNAVAILABLE
-                    || Inventory.read(panal).services().containsKey(plan.service().name())) {
+                    || Inventory.read(panal)
+                            .services()
+                            .containsKey(plan.service().name())) {
                 throw refused;
             }
             return Optional.of(plan.service().subject() + ": " + refused.reason());

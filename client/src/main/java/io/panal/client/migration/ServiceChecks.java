@@ -62,7 +62,8 @@ record ServiceChecks(Survey survey, Findings findings) {
                             .formatted(source));
         }
         if (source.contains(".Task.Slot") && plan.whereabouts().volumeNodes().size() > 1) {
-            findings.note(subject, "it has no safe way back, because Docker does not bring a slot to its volume's node");
+            findings.note(
+                    subject, "it has no safe way back, because Docker does not bring a slot to its volume's node");
         }
     }
 
@@ -118,7 +119,8 @@ record ServiceChecks(Survey survey, Findings findings) {
     private static boolean excludes(JsonObject one, JsonObject other) {
         return one.number("PublishedPort") == other.number("PublishedPort")
                 && one.text("Protocol").equals(other.text("Protocol"))
-                && Stream.of(one, other).anyMatch(port -> !port.text("PublishMode").equals("host"));
+                && Stream.of(one, other)
+                        .anyMatch(port -> !port.text("PublishMode").equals("host"));
     }
 
     /// Panal's proxy and another one cannot both have the ports 80 and 443.
@@ -132,10 +134,13 @@ record ServiceChecks(Survey survey, Findings findings) {
                 .anyMatch(labels -> labels.containsKey(Label.HTTPS.key())
                         || (readsLabels && Boolean.parseBoolean(labels.get("traefik.enable"))));
         for (DockerService service : survey.services()) {
-            boolean isMoving = plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));
+            boolean isMoving =
+                    plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));
             if (omitted.contains(service.name())) {
                 if (isTraefik(service) && !readsLabels) {
-                    findings.note(service.subject(), "its labels give no routes until `panal route settings --traefik-labels`");
+                    findings.note(
+                            service.subject(),
+                            "its labels give no routes until `panal route settings --traefik-labels`");
                 }
             } else if (hasRoutes && (isMoving || service.isRunning()) && hasWebPort(service)) {
                 findings.refuse(

@@ -41,7 +41,8 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
 
     private void translate(Survey survey) {
         List<JsonObject> attachments = Inventory.attachments(spec);
-        attachments.forEach(attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
+        attachments.forEach(
+                attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
         spec.map().remove("Networks");
         spec.make("TaskTemplate")
                 .put("Networks", attachments.stream().map(JsonObject::map).toList());
@@ -81,7 +82,8 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
                 mount.put("Source", SOCKET);
                 findings.note(
                         service.subject(),
-                        "it gets Panal's socket: while Docker is installed, write %s in the compose file".formatted(SOCKET));
+                        "it gets Panal's socket: while Docker is installed, write %s in the compose file"
+                                .formatted(SOCKET));
             } else if (source.matches("/var/lib/docker(/.*)?|(/var)?/run/?")) {
                 findings.note(service.subject(), "its mount of %s goes on showing Docker's files".formatted(source));
             }

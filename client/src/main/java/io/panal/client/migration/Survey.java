@@ -26,7 +26,8 @@ record Survey(Inventory docker, Inventory panal, Listing volumes) {
     }
 
     List<DockerService> servicesOf(Collection<String> stacks) throws CommandFailure {
-        Set<String> known = services().stream().map(DockerService::stack).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> known =
+                services().stream().map(DockerService::stack).collect(Collectors.toCollection(TreeSet::new));
         for (String stack : stacks) {
             if (!known.contains(stack)) {
                 throw CommandFailure.because("Docker's swarm has no stack %s; it has %s"

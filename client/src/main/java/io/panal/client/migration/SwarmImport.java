@@ -26,7 +26,8 @@ public final class SwarmImport {
 
         print(swarms, "To copy:", table(copies.steps()));
         print(swarms, "To move, one group at a time:", moves(survey, plans));
-        for (DockerService proxy : services.stream().filter(ServiceChecks::isTraefik).toList()) {
+        for (DockerService proxy :
+                services.stream().filter(ServiceChecks::isTraefik).toList()) {
             print(
                     swarms,
                     "For Panal's proxy to replace Traefik, with its labels and its dynamic file:",
@@ -44,7 +45,8 @@ public final class SwarmImport {
             throw CommandFailure.because(
                     isDry
                             ? "Nothing was changed. Not everything can move yet."
-                            : Findings.section("The rest is copied. Mend this, and import again:", findings.obstacles()));
+                            : Findings.section(
+                                    "The rest is copied. Mend this, and import again:", findings.obstacles()));
         }
         swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
@@ -56,7 +58,8 @@ public final class SwarmImport {
     }
 
     private static List<String> table(List<Copies.Step> steps) {
-        int width = steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;
+        int width =
+                steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;
         return steps.stream()
                 .map(step -> (step.subject() + " ".repeat(width - step.subject().length()) + step.detail()).strip())
                 .toList();

@@ -65,7 +65,8 @@ final class TaskWaits {
         while (!names.isEmpty() && !swarms.hasPassed(lacked, MONITOR_PERIOD)) {
             swarms.pause();
             Map<JsonObject, ProgressState> states = progress(engine, names);
-            states.forEach((service, state) -> line(service, state).filter(said::add).ifPresent(swarms::say));
+            states.forEach(
+                    (service, state) -> line(service, state).filter(said::add).ifPresent(swarms::say));
             states.values().removeIf(ProgressState::isDone);
             if (states.isEmpty()) {
                 continue;
@@ -103,9 +104,11 @@ final class TaskWaits {
                 .collect(Collectors.groupingBy(task -> task.text("ServiceID")));
         Set<String> active = ProgressState.activeNodes(engine);
         Map<JsonObject, ProgressState> states = new LinkedHashMap<>();
-        for (JsonObject service : engine.list(RequestPath.of(Operation.SERVICE_LIST).with("status", true))) {
+        for (JsonObject service :
+                engine.list(RequestPath.of(Operation.SERVICE_LIST).with("status", true))) {
             if (names.contains(service.text("Spec.Name"))) {
-                states.put(service, ProgressState.of(service, tasks.getOrDefault(service.text("ID"), List.of()), active));
+                states.put(
+                        service, ProgressState.of(service, tasks.getOrDefault(service.text("ID"), List.of()), active));
             }
         }
         return states;

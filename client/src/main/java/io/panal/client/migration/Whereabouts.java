@@ -76,7 +76,8 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                     .forEach(volumes::add);
         }
         for (String name : SwarmVolumes.named(service.object().tree("Spec"))) {
-            if (!service.isSingle() || volumes.stream().noneMatch(held -> held.name().equals(name))) {
+            if (!service.isSingle()
+                    || volumes.stream().noneMatch(held -> held.name().equals(name))) {
                 volumes.addAll(copies(service, name, local, findings));
             }
         }
@@ -160,7 +161,8 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
 
     static Whereabouts read(JsonObject json) {
         List<Held> volumes = json.trees("Volumes").stream()
-                .map(held -> new Held(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
+                .map(held ->
+                        new Held(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
                 .toList();
         return new Whereabouts(json.texts("Nodes"), volumes, json.isTrue("WasRunning"));
     }

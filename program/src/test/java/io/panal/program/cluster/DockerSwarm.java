@@ -73,7 +73,8 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
                     old=$(pgrep -f '^[^ ]*java .*Main daemon'); kill $old; tail --pid $old -s 0.1 -f /dev/null
                     """).must();
         }
-        MACHINES.forEach(machine -> Eventually.asserted(() -> place.panal(machine, "info").must()));
+        MACHINES.forEach(machine ->
+                Eventually.asserted(() -> place.panal(machine, "info").must()));
     }
 
     /// Runs a script on the manager.
@@ -84,7 +85,13 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     /// A page with its headers, from whichever proxy the first server has.
     Ran get(String address) {
         return Commands.run(
-                "curl", "-sSfki", "-m", "5", "--connect-to", "::%s:".formatted(place.address("one")), "https://" + address);
+                "curl",
+                "-sSfki",
+                "-m",
+                "5",
+                "--connect-to",
+                "::%s:".formatted(place.address("one")),
+                "https://" + address);
     }
 
     @Override

@@ -59,7 +59,9 @@ class MigrationIT {
             if (command.endsWith("swarm invite")) {
                 for (String worker : List.of("two", "three")) {
                     typed.add(out);
-                    swarm.place().inside(worker, out.replace("$(command -v sudo)", "")).must();
+                    swarm.place()
+                            .inside(worker, out.replace("$(command -v sudo)", ""))
+                            .must();
                 }
             }
         }
@@ -67,7 +69,8 @@ class MigrationIT {
     }
 
     private static List<String> commands(int step) {
-        String section = Commands.run("cat", Guide.page("guides/migrate-from-docker.md").toString())
+        String section = Commands.run(
+                        "cat", Guide.page("guides/migrate-from-docker.md").toString())
                 .must()
                 .split("\n## ")[step];
         return Pattern.compile("(?s)```(?:ba)?sh\n(.*?)```")
@@ -92,8 +95,9 @@ class MigrationIT {
 
     /// Sends a signal to the command as soon as a condition holds; its output is in `said`.
     private void interrupt(String command, String signal, String condition) {
-        Ran ran = run("set -m; : >said; %s >said 2>&1 & until %s; do kill -0 $! || break; sleep 0.1; done; kill -%s $!; wait $!"
-                .formatted(command, condition, signal));
+        Ran ran = run(
+                "set -m; : >said; %s >said 2>&1 & until %s; do kill -0 $! || break; sleep 0.1; done; kill -%s $!; wait $!"
+                        .formatted(command, condition, signal));
         assertThat(ran.status()).as(run("cat said").out()).isGreaterThan(128);
     }
 
@@ -113,7 +117,10 @@ class MigrationIT {
     }
 
     private String notes(String row) {
-        return Commands.run("curl", "-sSf", "http://%s:8080/?%s".formatted(swarm.place().address("three"), row))
+        return Commands.run(
+                        "curl",
+                        "-sSf",
+                        "http://%s:8080/?%s".formatted(swarm.place().address("three"), row))
                 .must();
     }
 
@@ -129,8 +136,9 @@ class MigrationIT {
         Eventually.asserted(() -> assertThat(swarm.get("notes.test/").must()).contains("from-the-file"));
         assertThat(read(engine)).isEqualTo(data);
         String other = engine.equals("panal") ? "docker" : "docker -H unix:///run/panal/docker.sock";
-        DockerSwarm.MACHINES.forEach(machine ->
-                assertThat(swarm.place().inside(machine, other + " ps -q").must()).isEmpty());
+        DockerSwarm.MACHINES.forEach(machine -> assertThat(
+                        swarm.place().inside(machine, other + " ps -q").must())
+                .isEmpty());
     }
 
     /// Prints the longest time between two answers of each site.
@@ -258,8 +266,7 @@ class MigrationIT {
         measure("a stop and start in Docker", () -> {
             swarm.on("docker service scale -d blog_web=0 blog_db=0 notes_web=0").must();
             for (String worker : List.of("two", "three")) {
-                swarm.place()
-                        .inside(worker, "docker ps -qf name=_web -f name=_db | xargs -r docker wait");
+                swarm.place().inside(worker, "docker ps -qf name=_web -f name=_db | xargs -r docker wait");
             }
             swarm.on("docker service scale -d blog_web=1 blog_db=1 notes_web=1").must();
             assertServedBy("docker");
@@ -300,7 +307,8 @@ class MigrationIT {
                 docker service create -d --name lone --init --constraint node.hostname==one --mount dst=/data -p 80 \
                     --container-label io.panal.https=wrong.place %s sh -c 'echo started >>/data/log; exec sleep 1000'
                 """.formatted(swarm.registry().image("busybox"))).must();
-        Supplier<String> log = () -> swarm.on("docker exec $(docker ps -qf name=lone) cat /data/log").out();
+        Supplier<String> log = () ->
+                swarm.on("docker exec $(docker ps -qf name=lone) cat /data/log").out();
         Eventually.is("the log", "started\n", log);
 
         assertThat(refused("panal stack move lone")).contains("The stacks run in Docker again");
@@ -309,6 +317,8 @@ class MigrationIT {
         run("docker service update -d --container-label-rm io.panal.https lone").must();
         Eventually.is("the log", "started\n".repeat(3), log);
         run("panal stack move lone").must();
-        assertThat(run("panal service inspect -f '{{.Spec.EndpointSpec.Ports}}' lone").must()).contains("30000");
+        assertThat(run("panal service inspect -f '{{.Spec.EndpointSpec.Ports}}' lone")
+                        .must())
+                .contains("30000");
     }
 }
