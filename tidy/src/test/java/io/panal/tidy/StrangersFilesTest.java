@@ -46,6 +46,7 @@ class StrangersFilesTest {
                         .distinct())
                 .containsExactlyInAnyOrder(
                         "AddressProbe", // the administrator's /etc/keepalived
+                        "TraefikMounts", // the administrator's configuration of Traefik
                         "HostFeatures",
                         "ControlGroups",
                         "SecurityPlan", // the host's /dev and /sys

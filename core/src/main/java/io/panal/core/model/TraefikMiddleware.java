@@ -44,13 +44,6 @@ public record TraefikMiddleware(Map<String, String> options) {
             | redirectscheme\\.( scheme=https | port=443 ) | compress=true | headers\\.isdevelopment=false
             | buffering\\.max(request|response)bodybytes=0
             | ( ip(allow|white)list | ratelimit\\.sourcecriterion )\\.ipstrategy\\.depth=[01]""");
-    /// Types that keep nobody out, and what happens without them.
-    private static final Map<String, String> WITHOUT_EFFECT = Map.of(
-            "retry", "Panal tries another task only if it gets no connection",
-            "circuitbreaker", "a service that fails still gets its requests",
-            "buffering", "requests and answers are streamed",
-            "contenttype", "answers keep the type that the application gives them",
-            "errors", "clients see the application's own error pages");
 
     private static final String ADDRESS = "forwardauth.address";
     private static final String USERS_FILE = "basicauth.usersfile";
@@ -137,7 +130,7 @@ public record TraefikMiddleware(Map<String, String> options) {
     public Optional<String> warning() {
         return options.keySet().stream()
                 .findFirst()
-                .map(name -> WITHOUT_EFFECT.get(name.split("\\.", 2)[0]))
+                .flatMap(name -> effectOfOmitting(name.split("\\.", 2)[0]))
                 .map("it has no effect: "::concat);
     }
 
@@ -325,5 +318,17 @@ public record TraefikMiddleware(Map<String, String> options) {
             throw new IllegalArgumentException("its option %s is no number".formatted(option));
         }
         return Integer.parseInt("0" + text(option));
+    }
+
+    /// @return empty unless the type keeps nobody out
+    private static Optional<String> effectOfOmitting(String type) {
+        return switch (type) {
+            case "retry" -> Optional.of("Panal tries another task only if it gets no connection");
+            case "circuitbreaker" -> Optional.of("a service that fails still gets its requests");
+            case "buffering" -> Optional.of("requests and answers are streamed");
+            case "contenttype" -> Optional.of("answers keep the type that the application gives them");
+            case "errors" -> Optional.of("clients see the application's own error pages");
+            default -> Optional.empty();
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.program.cluster;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.registry.RegistryServer;
@@ -20,6 +21,7 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     static DockerSwarm make() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
         if (!Files.exists(Path.of(TRAEFIK, "bin/traefik"))) {
+            assumeTrue(Commands.run("sh", "-c", "command -v micromamba").isWell(), "this host lacks micromamba, which fetches Traefik");
             Commands.run("micromamba", "create", "-qy", "-p", TRAEFIK, "-c", "conda-forge", "traefik=3")
                     .must();
         }

@@ -47,6 +47,8 @@ class ManualIT {
     @BeforeAll
     void prepare() throws IOException {
         place.create(SERVERS.toArray(String[]::new));
+        // The place remembers them: a machine without power tells none.
+        SERVERS.forEach(place::address);
         registry = ImageRegistry.in(place, "library/nginx", "library/postgres");
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
