@@ -1,5 +1,10 @@
 package io.panal.client.migration;
 
+import io.panal.client.deploy.SwarmVolumes;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.Set;
 import io.panal.client.deploy.ChosenPorts;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
@@ -70,7 +75,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     boolean isSingle() {
-        return !isGlobal() && object.number("Spec.Mode.Replicated.Replicas") <= 1;
+        return !isGlobal() && replicas() <= 1;
     }
 
     boolean isRunning() {
@@ -79,7 +84,37 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
 
     /// Whether it runs once. Creating it in Panal, or changing it in Docker, would run it again.
     boolean isJob() {
-        return object.has("JobStatus") || (!isMarked() && !isRunning() && ProgressState.finished(object, tasks) > 0);
+        boolean hasEnded = ProgressState.finished(object, tasks) > 0
+                || (object.text("Spec.TaskTemplate.RestartPolicy.Condition").equals("none")
+                        && !tasks.isEmpty()
+                        && desiredSlots().isEmpty());
+        return object.has("JobStatus") || (!isMarked() && !isRunning() && !isScaledToZero() && hasEnded);
+    }
+
+    private boolean isScaledToZero() {
+        return object.has("Spec.Mode.Replicated") && replicas() == 0;
+    }
+
+    long replicas() {
+        return object.number("Spec.Mode.Replicated.Replicas");
+    }
+
+    /// They have gaps if Docker has scaled the service down.
+    Set<Long> desiredSlots() {
+        return tasks.stream()
+                .filter(task -> task.text("DesiredState").matches("ready|running"))
+                .map(task -> task.number("Slot"))
+                .collect(Collectors.toSet());
+    }
+
+    /// Whether a mount means this volume, in any slot.
+    boolean mayMount(String volume) {
+        return SwarmVolumes.named(object.tree("Spec")).stream()
+                .map(source -> source.replaceAll("\\{\\{\\s*\\.Service\\.Name\\s*}}", name()))
+                .map(source -> Stream.of(source.split("\\{\\{\\s*\\.Task\\.Slot\\s*}}", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("[1-9][0-9]{0,2}")))
+                .anyMatch(volume::matches);
     }
 
     boolean isMarked() {
@@ -91,9 +126,13 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     /// The newest task with a container in each slot. Those of a global service must still be desired.
+    ///
+    /// Of a slot that it gives up, Docker deletes the newest task and keeps the older ones, which have old files.
     List<JsonObject> latestTasks() {
         Map<String, JsonObject> latest = new TreeMap<>();
+        Set<Long> slots = desiredSlots();
         tasks.stream()
+                .filter(task -> slots.isEmpty() ? !isScaledToZero() : slots.contains(task.number("Slot")))
                 .filter(task -> !task.text("Status.ContainerStatus.ContainerID").isEmpty())
                 .filter(task -> !task.text("DesiredState").matches(isGlobal() ? "remove|shutdown" : "remove"))
                 .sorted(Comparator.comparing(TaskWaits::hasProcess).thenComparing(task -> task.text("CreatedAt")))

@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import io.panal.client.deploy.SwarmVolumes;
+import java.util.Set;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
@@ -64,6 +66,13 @@ record Inventory(
     static List<JsonObject> attachments(JsonObject spec) {
         List<JsonObject> ofTask = spec.trees("TaskTemplate.Networks");
         return ofTask.isEmpty() ? spec.trees("Networks") : ofTask;
+    }
+
+    /// As the services write them.
+    Set<String> volumeNames() {
+        return services.values().stream()
+                .flatMap(service -> SwarmVolumes.named(service.tree("Spec")).stream())
+                .collect(Collectors.toSet());
     }
 
     String networkName(JsonObject attachment) {

@@ -92,9 +92,10 @@ public final class MoveToDocker {
         Whereabouts previous = Whereabouts.read(service.mark());
         List<String> named = SwarmVolumes.named(service.original());
         List<Whereabouts.Held> volumes = new ArrayList<>(previous.volumes());
+        Set<String> written = survey.panal().volumeNames();
         for (JsonObject pin : pins) {
             String name = pin.text("Name");
-            if (named.contains(name)) {
+            if (named.contains(name) || (service.mayMount(name) && !written.contains(name))) {
                 volumes.add(new Whereabouts.Held("", name, name, ""));
             }
             volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);

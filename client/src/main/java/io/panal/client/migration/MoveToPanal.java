@@ -226,8 +226,9 @@ public final class MoveToPanal {
     }
 
     private Optional<String> create(EngineClient panal, ServicePlan plan, Survey survey) throws IOException {
+        // A deployment is refused for an external volume that no task has created yet.
         RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)
-                .with("deployment", deployment)
+                .with("deployment", plan.whereabouts().wasRunning() ? deployment : "")
                 .with("companions", String.join(",", plan.sharers(survey)) + ",");
         try {
             panal.post(path, plan.spec().map(), swarms.login(plan.service().image()));

@@ -28,6 +28,10 @@ record ServiceChecks(Survey survey, Findings findings) {
         plugin(service, "Log", plan.spec().text("TaskTemplate.LogDriver.Name"));
         service.mounts().forEach(mount -> mount(plan, mount));
         plan.whereabouts().nodes().forEach(node -> survey.requireNode(node, findings));
+        if (plan.whereabouts().nodes().isEmpty() && !service.mounts().isEmpty()) {
+            // Any node may have its files.
+            survey.requireAllNodes(findings);
+        }
         plan.whereabouts().volumes().forEach(held -> volume(held, stopping));
         survey.panal().services().values().forEach(other -> ports(plan, other));
     }
@@ -61,9 +65,27 @@ record ServiceChecks(Survey survey, Findings findings) {
                     "only Docker knows where volume %s is: write its driver_opts into the compose file, and deploy it to Docker"
                             .formatted(source));
         }
+        requireSameSource(plan.service(), source);
         if (source.contains(".Task.Slot") && plan.whereabouts().volumeNodes().size() > 1) {
             findings.note(
                     subject, "it has no safe way back, because Docker does not bring a slot to its volume's node");
+        }
+    }
+
+    /// Panal has other ids, and numbers its slots from 1.
+    private void requireSameSource(DockerService service, String source) {
+        boolean hasSlot = source.contains(".Task.Slot");
+        long last = service.desiredSlots().stream().reduce(0L, Math::max);
+        if (source.contains(".Node.ID") || source.contains(".Service.ID") || (hasSlot && service.isGlobal())) {
+            findings.refuse(
+                    service.subject(),
+                    "its mount %s has an id that differs in Panal: move it by hand, with --stop-only and `panal volume carry --as`"
+                            .formatted(source));
+        } else if (hasSlot && !service.isStopped() && last > service.replicas()) {
+            findings.refuse(
+                    service.subject(),
+                    "Panal would not run slot %1$d, which has files in %2$s: run `docker service scale %3$s=%1$d`, or move it by hand"
+                            .formatted(last, source, service.name()));
         }
     }
 
@@ -71,9 +93,10 @@ record ServiceChecks(Survey survey, Findings findings) {
     void checkPins(List<ServicePlan> plans, List<JsonObject> pins) {
         for (JsonObject pin : pins) {
             plans.stream()
-                    .flatMap(plan -> plan.whereabouts().volumes().stream())
+                    .flatMap(plan -> plan.whereabouts().volumes().stream()
+                            .filter(held -> !held.node().equals(pin.text("Hostname"))
+                                    || (held.isAnonymous() && !plan.service().isStopped())))
                     .filter(held -> held.name().equals(pin.text("Name")))
-                    .filter(held -> !held.node().equals(pin.text("Hostname")))
                     .forEach(held -> findings.refuse(
                             held.subject(),
                             "Panal has one of this name on %s: see `panal volume ls`".formatted(pin.text("Hostname"))));

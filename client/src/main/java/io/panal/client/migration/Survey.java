@@ -81,6 +81,12 @@ record Survey(Inventory docker, Inventory panal, Listing volumes) {
         }
     }
 
+    void requireAllNodes(Findings findings) {
+        docker.nodes().stream()
+                .filter(Inventory::isReady)
+                .forEach(node -> requireNode(Inventory.hostnameOf(node), findings));
+    }
+
     void requireNode(String hostname, Findings findings) {
         String subject = "node " + hostname;
         if (docker.readyNode(hostname).isEmpty()) {

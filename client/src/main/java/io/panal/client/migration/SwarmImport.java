@@ -14,9 +14,7 @@ public final class SwarmImport {
     public static void run(Swarms swarms, boolean isDry) throws CommandFailure, IOException {
         Survey survey = Survey.read(swarms);
         var findings = new Findings();
-        survey.docker().nodes().stream()
-                .filter(Inventory::isReady)
-                .forEach(node -> survey.requireNode(Inventory.hostnameOf(node), findings));
+        survey.requireAllNodes(findings);
         List<ServicePlan> plans = ServicePlan.of(survey.services(), survey, findings);
         var checks = new ServiceChecks(survey, findings);
         plans.forEach(plan -> checks.check(plan, survey.docker().services().keySet()));

@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.TreeSet;
+import java.util.HashSet;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.volume.DockerVolumes;
@@ -69,14 +71,22 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .filter(found -> found.state() != DockerVolumes.State.ELSEWHERE)
                 .toList();
         List<Held> volumes = new ArrayList<>();
+        Set<String> written = docker.volumeNames();
+        Set<String> taken = new HashSet<>(written);
+        listing.volumes().forEach(found -> taken.add(found.name()));
         for (Found found : local) {
             found.users().stream()
                     .filter(user -> ids.contains(user.task()))
-                    .flatMap(user -> mounted(service, found, user.target(), findings).stream())
+                    .flatMap(user -> mounted(service, found, user.target(), taken, findings).stream())
                     .forEach(volumes::add);
         }
-        for (String name : SwarmVolumes.named(service.object().tree("Spec"))) {
-            if (!service.isSingle()
+        Set<String> names = new TreeSet<>(SwarmVolumes.named(service.object().tree("Spec")));
+        local.stream()
+                .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
+                .filter(found -> found.users().stream().allMatch(user -> user.service().equals(service.name())))
+                .forEach(found -> names.add(found.name()));
+        for (String name : names) {
+            if (!isOfOneTask(service, name)
                     || volumes.stream().noneMatch(held -> held.name().equals(name))) {
                 volumes.addAll(copies(service, name, local, findings));
             }
@@ -88,7 +98,15 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
         return new Whereabouts(nodes, volumes, service.isRunning());
     }
 
-    private static Optional<Held> mounted(DockerService service, Found found, String target, Findings findings) {
+    private static boolean isOfOneTask(DockerService service, String volume) {
+        List<String> sources = SwarmVolumes.named(service.object().tree("Spec"));
+        return service.isSingle()
+                || (!sources.contains(volume) && sources.stream().anyMatch(source -> source.contains(".Task.Slot")));
+    }
+
+    /// @param taken the names that an anonymous volume must not get; its own is added
+    private static Optional<Held> mounted(
+            DockerService service, Found found, String target, Set<String> taken, Findings findings) {
         if (!found.isAnonymous()
                 || SwarmVolumes.named(service.object().tree("Spec")).contains(found.name())) {
             return Optional.of(named(found));
@@ -103,7 +121,8 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                             .formatted(target));
             return Optional.empty();
         }
-        String name = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        String plain = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        String name = taken.add(plain) ? plain : plain + "_" + found.name().substring(0, 12);
         findings.note(
                 service.subject(),
                 "its anonymous volume at %s becomes the volume %s: add it to the compose file if its files matter"
@@ -116,7 +135,7 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
                 .map(Whereabouts::named)
                 .toList();
-        if (service.isSingle() && copies.size() > 1) {
+        if (isOfOneTask(service, name) && copies.size() > 1) {
             findings.refuse(
                     service.subject(),
                     "volume %s is on %s, and no task shows which one counts: start the service in Docker, or remove the old copies"
