@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.stream.Stream;
+import java.util.List;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
@@ -56,7 +58,35 @@ record ImageCopies(Swarms swarms) {
         return found.isPresent() ? found : find(swarms.docker(), alias(image));
     }
 
+    /// A tag may have been built again since its import. If a registry has it, that decides in both swarms.
+    void requireSame(String image, Findings findings) throws IOException {
+        if (ImageNames.hasDigest(image)) {
+            return;
+        }
+        Optional<List<List<String>>> copy = find(swarms.panal(), image).map(ImageCopies::traits);
+        Optional<List<List<String>>> original = find(swarms.docker(), image).map(ImageCopies::traits);
+        if (copy.isEmpty() || original.isEmpty() || copy.equals(original)) {
+            return;
+        }
+        try {
+            swarms.panal().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
+        } catch (RefusedException _) {
+            findings.refuse(
+                    subject(image),
+                    "Panal has another image of this name: run `docker -H unix:///run/panal/docker.sock rmi %s` on each server that has it, and import again"
+                            .formatted(image));
+        }
+    }
+
+    /// Docker's two stores give one image different ids.
+    private static List<List<String>> traits(JsonObject image) {
+        return Stream.of("RootFS.Layers", "Config.Env", "Config.Entrypoint", "Config.Cmd")
+                .map(image::texts)
+                .toList();
+    }
+
     Source source(String image, Findings findings) throws IOException {
+        requireSame(image, findings);
         if (find(swarms.panal(), image).isPresent()
                 || find(swarms.panal(), alias(image)).isPresent()) {
             return Source.PANAL;

@@ -139,10 +139,9 @@ public final class MoveToPanal {
         checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);
-            plan.container()
-                    .put(
-                            "Image",
-                            new ImageCopies(swarms).nameInPanal(plan.service().image()));
+            var images = new ImageCopies(swarms);
+            images.requireSame(plan.service().image(), findings);
+            plan.container().put("Image", images.nameInPanal(plan.service().image()));
         }
         return new Plan(survey, lasting(survey), plans);
     }
