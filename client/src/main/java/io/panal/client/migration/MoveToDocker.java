@@ -1,5 +1,6 @@
 package io.panal.client.migration;
 
+import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
@@ -106,7 +107,7 @@ public final class MoveToDocker {
                             held.subject(),
                             "Docker has other files under this name: remove them, or use `panal volume move`"));
         }
-        var located = new Whereabouts(previous.nodes(), volumes, previous.wasRunning());
+        var located = new Whereabouts(previous.nodes(), volumes, previous.running());
         located.volumeNodes().forEach(node -> survey.requireNode(node, findings));
         if (!request.isForced()
                 && located.volumeNodes().size() > 1
@@ -198,10 +199,9 @@ public final class MoveToDocker {
             JsonObject spec = DockerService.marked(placed(next, docker), next.whereabouts(), "start-first");
             started.add(next.service().isStopped() ? next.service().update(swarms.docker(), spec) : next.service());
         }
-        List<String> awaited = services.stream()
+        Map<String, Long> awaited = services.stream()
                 .filter(next -> next.whereabouts().wasRunning())
-                .map(next -> next.service().name())
-                .toList();
+                .collect(Collectors.toMap(next -> next.service().name(), next -> next.whereabouts().running()));
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw new IOException(Findings.section("Not all tasks run in Docker:", reasons));

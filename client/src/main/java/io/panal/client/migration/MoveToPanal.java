@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
@@ -37,7 +39,7 @@ public final class MoveToPanal {
         Plan plan = prepare();
         List<String> failures;
         try (var _ = new Interruption(() -> swarms.say(advice()))) {
-            List<String> awaited = stop(plan);
+            Map<String, Long> awaited = stop(plan);
             failures = start(plan);
             if (failures.isEmpty()) {
                 finish(plan, awaited);
@@ -64,6 +66,7 @@ public final class MoveToPanal {
         var findings = new Findings();
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
+            new ServiceChecks(survey, findings).requireUpdated(service);
             for (Whereabouts.Held held : Whereabouts.of(service, survey.docker(), survey.volumes(), findings)
                     .volumes()) {
                 new ServiceChecks(survey, findings).requireHistory(held);
@@ -146,9 +149,9 @@ public final class MoveToPanal {
         return new Plan(survey, lasting(survey), plans);
     }
 
-    /// @return the services that must run in Panal afterwards
-    private List<String> stop(Plan plan) throws IOException {
-        List<String> awaited = new ArrayList<>();
+    /// @return how many tasks must run in Panal afterwards, by service
+    private Map<String, Long> stop(Plan plan) throws IOException {
+        Map<String, Long> awaited = new TreeMap<>();
         List<ParallelRequests.Work<DockerService>> stops = new ArrayList<>();
         for (DockerService service : plan.services()) {
             Whereabouts whereabouts = plan.survey().whereabouts(service);
@@ -157,7 +160,7 @@ public final class MoveToPanal {
                 stops.add(docker -> service.update(docker, service.stopped(whereabouts)));
             }
             if (whereabouts.wasRunning() && !request.omitted().contains(service.name())) {
-                awaited.add(service.name());
+                awaited.put(service.name(), whereabouts.running());
             }
         }
         try (var requests = new ParallelRequests(swarms.docker(), ParallelRequests.CONNECTIONS)) {
@@ -244,7 +247,7 @@ public final class MoveToPanal {
         }
     }
 
-    private void finish(Plan plan, List<String> awaited) throws CommandFailure, IOException {
+    private void finish(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw CommandFailure.because(Findings.section("Not all tasks run in Panal:", reasons) + "\n" + advice());
@@ -252,7 +255,7 @@ public final class MoveToPanal {
         if (plan.services().isEmpty()) {
             throw CommandFailure.because("nothing was moved: jobs stay in Docker, because they would run again");
         }
-        SwarmRoutes.printAddresses(swarms.session(), awaited::contains);
+        SwarmRoutes.printAddresses(swarms.session(), awaited::containsKey);
         swarms.say("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.names()));
     }
 }

@@ -22,6 +22,7 @@ record ServiceChecks(Survey survey, Findings findings) {
         if (survey.panal().services().containsKey(service.name())) {
             findings.refuse(service.subject(), "Panal has a service of this name too: remove one of them");
         }
+        requireUpdated(service);
         Settings.ofService(plan.spec().strings("Labels"))
                 .errors()
                 .forEach(error -> findings.refuse(service.subject(), error.message()));
@@ -34,6 +35,21 @@ record ServiceChecks(Survey survey, Findings findings) {
         }
         plan.whereabouts().volumes().forEach(held -> volume(held, stopping));
         survey.panal().services().values().forEach(other -> ports(plan, other));
+    }
+
+    /// After a failed update only the old tasks work, and neither swarm could start them again.
+    void requireUpdated(DockerService service) {
+        JsonObject desired = service.object().tree("Spec.TaskTemplate.ContainerSpec");
+        if (!service.isMarked()
+                && service.object().text("UpdateStatus.State").matches("updating|paused|rollback_(started|paused)")
+                && service.tasks().stream()
+                        .filter(task -> task.text("DesiredState").equals("running"))
+                        .anyMatch(task -> !task.tree("Spec.ContainerSpec").equals(desired))) {
+            findings.refuse(
+                    service.subject(),
+                    "its update is not complete, and old tasks still run: finish it, or run `docker service rollback %s`"
+                            .formatted(service.name()));
+        }
     }
 
     private void plugin(DockerService service, String type, String name) {

@@ -56,9 +56,11 @@ final class TaskWaits {
                 .collect(Collectors.toSet());
     }
 
+    /// @param counts how many tasks are enough, by the service's name
     /// @return why services do not run when the time is up; empty if all do
-    static List<String> awaitRunning(Swarms swarms, EngineClient engine, List<String> names, Duration timeout)
+    static List<String> awaitRunning(Swarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
             throws CommandFailure, IOException {
+        List<String> names = List.copyOf(counts.keySet());
         Duration began = swarms.session().elapsed();
         Duration lacked = began;
         Set<String> said = new HashSet<>();
@@ -68,6 +70,9 @@ final class TaskWaits {
             states.forEach(
                     (service, state) -> line(service, state).filter(said::add).ifPresent(swarms::say));
             states.values().removeIf(ProgressState::isDone);
+            states.entrySet()
+                    .removeIf(state -> state.getValue().running()
+                            >= counts.getOrDefault(state.getKey().text("Spec.Name"), 0L));
             if (states.isEmpty()) {
                 continue;
             }

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// Where a service's tasks and local volumes are.
 ///
 /// @param nodes the host names of its tasks
-/// @param wasRunning whether a task ran before the stop; nobody waits for a service that was broken already
-record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
+/// @param running how many tasks ran before the stop; nobody waits for those that were broken already
+record Whereabouts(List<String> nodes, List<Held> volumes, long running) {
     /// A volume on one node.
     ///
     /// @param dockerName differs from `name` for an anonymous volume
@@ -95,7 +95,7 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .map(task -> docker.hostname(task.text("NodeID")))
                 .filter(hostname -> !hostname.isEmpty())
                 .toList();
-        return new Whereabouts(nodes, volumes, service.isRunning());
+        return new Whereabouts(nodes, volumes, service.tasks().stream().filter(TaskWaits::hasProcess).count());
     }
 
     private static boolean isOfOneTask(DockerService service, String volume) {
@@ -148,6 +148,10 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
         return new Held(found.hostname(), found.name(), found.name(), "");
     }
 
+    boolean wasRunning() {
+        return running > 0;
+    }
+
     List<String> volumeNodes() {
         return volumes.stream().map(Held::node).distinct().toList();
     }
@@ -175,7 +179,7 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                         .put("Target", volume.target())
                         .map())
                 .toList();
-        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("WasRunning", wasRunning);
+        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("Running", running);
     }
 
     static Whereabouts read(JsonObject json) {
@@ -183,6 +187,6 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .map(held ->
                         new Held(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
                 .toList();
-        return new Whereabouts(json.texts("Nodes"), volumes, json.isTrue("WasRunning"));
+        return new Whereabouts(json.texts("Nodes"), volumes, json.number("Running"));
     }
 }
