@@ -92,7 +92,11 @@ record Survey(Inventory docker, Inventory panal, Listing volumes) {
         if (docker.readyNode(hostname).isEmpty()) {
             findings.refuse(subject, "Docker has no single ready node of this name: see `docker node ls`");
         } else if (panal.readyNode(hostname).isEmpty()) {
-            findings.refuse(subject, "it is no ready node of Panal: run the line of `panal swarm invite` there");
+            findings.refuse(subject, "it is no ready node of Panal: start Panal there, or run the line of `panal swarm invite`");
+        } else if (volumes.withoutDocker().contains(hostname)) {
+            findings.refuse(
+                    subject,
+                    "Panal does not find Docker there, and would miss its volumes: set PANAL_DOCKER_HOST and PANAL_DOCKER_ROOT in /etc/default/panal, and restart Panal");
         } else {
             volumes.silent().stream()
                     .filter(silent -> silent.hostname().equals(hostname))

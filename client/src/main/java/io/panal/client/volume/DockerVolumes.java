@@ -16,7 +16,8 @@ public final class DockerVolumes {
 
     private DockerVolumes() {}
 
-    public record Listing(List<Found> volumes, List<Silent> silent) {}
+    /// @param withoutDocker the host names of the nodes that find no running dockerd
+    public record Listing(List<Found> volumes, List<Silent> silent, List<String> withoutDocker) {}
 
     /// A node whose volumes are unknown.
     public record Silent(String nodeId, String hostname, String reason) {}
@@ -61,6 +62,10 @@ public final class DockerVolumes {
                 nodes.stream()
                         .filter(node -> !node.text("Error").isEmpty())
                         .map(node -> new Silent(node.text("NodeID"), node.text("Hostname"), node.text("Error")))
+                        .toList(),
+                nodes.stream()
+                        .filter(node -> node.text("Error").isEmpty() && !node.isTrue("KnowsUsers"))
+                        .map(node -> node.text("Hostname"))
                         .toList());
     }
 

@@ -65,15 +65,16 @@ public final class Carrier {
     }
 
     /// @param isChanged whether a volume has changed sides
+    /// @param knowsUsers whether dockerd was found, and has named the containers of the listed volumes
     /// @param error empty after success
-    public record Response(List<DockerVolume> volumes, boolean isChanged, String error) {
+    public record Response(List<DockerVolume> volumes, boolean isChanged, boolean knowsUsers, String error) {
         public Response {
             volumes = List.copyOf(volumes);
             error = Printable.line(error);
         }
 
         public static Response failed(String error) {
-            return new Response(List.of(), false, error);
+            return new Response(List.of(), false, false, error);
         }
     }
 
@@ -182,8 +183,8 @@ public final class Carrier {
     public Response respond(Optional<Carry> request) throws InterruptedException {
         try {
             return request.isEmpty()
-                    ? new Response(list(), false, "")
-                    : new Response(List.of(), carry(request.get()), "");
+                    ? new Response(list(), false, hasDocker() && docker.engine().isPresent(), "")
+                    : new Response(List.of(), carry(request.get()), false, "");
         } catch (IOException failed) {
             return Response.failed(String.valueOf(failed.getMessage()));
         }

@@ -77,7 +77,12 @@ public record CarryCalls(Carrier local, Managers swarm) {
     }
 
     private static Object shown(String id, String hostname, Carrier.Response response) {
-        return Map.of("NodeID", id, "Hostname", hostname, "Volumes", response.volumes(), "Error", response.error());
+        return Map.of(
+                "NodeID", id,
+                "Hostname", hostname,
+                "Volumes", response.volumes(),
+                "KnowsUsers", response.knowsUsers(),
+                "Error", response.error());
     }
 
     private List<Carrier.Response> ask(List<Node> nodes, Optional<Carrier.Carry> request) throws InterruptedException {
