@@ -1,5 +1,6 @@
 package io.panal.client.migration;
 
+import java.util.HashSet;
 import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
@@ -41,6 +42,7 @@ public final class MoveToDocker {
             Survey survey = Survey.read(swarms);
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
             inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
+            inPanal(survey, request).forEach(service -> requireStoppable(service, survey.panal()));
         }
         undo();
     }
@@ -86,6 +88,18 @@ public final class MoveToDocker {
                     "it has changed in Panal, and Docker would run the stack as it was before: save it with `panal stack export %s`, and add --force"
                             .formatted(DockerService.stackOf(service)));
         }
+    }
+
+    /// Tasks outlive their daemon, so Docker's would write beside them.
+    private void requireStoppable(JsonObject service, Inventory panal) {
+        panal.tasks().getOrDefault(service.text("ID"), List.of()).stream()
+                .filter(TaskWaits::hasProcess)
+                .map(task -> panal.hostname(task.text("NodeID")))
+                .filter(hostname -> !hostname.isEmpty() && panal.readyNode(hostname).isEmpty())
+                .forEach(hostname -> findings.refuse(
+                        "service " + service.text("Spec.Name"),
+                        "its task may still run on %s, which is down in Panal: start Panal there, or add --force if that server is off"
+                                .formatted(hostname)));
     }
 
     /// Panal may have moved a volume, or created one that Docker never had.
@@ -148,22 +162,28 @@ public final class MoveToDocker {
                 .filter(DockerService::isStopped)
                 .toList();
         Duration began = swarms.session().elapsed();
-        while (hasEndingTasks()
+        while (hasEndingTasks(survey)
                 || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
                         .isEmpty()) {
             if (swarms.hasPassed(began, request.timeout())) {
-                throw new IOException("the tasks have not ended in time");
+                throw new IOException("the tasks have not ended in time: see whether all nodes are ready in both swarms");
             }
             swarms.pause();
         }
     }
 
-    private boolean hasEndingTasks() throws IOException {
+    /// Where Docker is ready, the server is on, and tasks run even if Panal's daemon has ended.
+    private boolean hasEndingTasks(Survey survey) throws IOException {
         List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
         Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
                 .map(service -> service.text("ID"))
                 .collect(Collectors.toSet());
-        Set<String> active = ProgressState.activeNodes(swarms.panal());
+        Set<String> active = new HashSet<>(ProgressState.activeNodes(swarms.panal()));
+        if (!request.isForced()) {
+            survey.panal().nodes().stream()
+                    .filter(node -> survey.docker().readyNode(Inventory.hostnameOf(node)).isPresent())
+                    .forEach(node -> active.add(node.text("ID")));
+        }
         return tasks.stream()
                 .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
     }

@@ -67,8 +67,9 @@ public final class MoveToPanal {
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
             new ServiceChecks(survey, findings).requireUpdated(service);
-            for (Whereabouts.Held held : Whereabouts.of(service, survey.docker(), survey.volumes(), findings)
-                    .volumes()) {
+            Whereabouts whereabouts = Whereabouts.of(service, survey.docker(), survey.volumes(), findings);
+            whereabouts.nodes().forEach(node -> survey.requireNode(node, findings));
+            for (Whereabouts.Held held : whereabouts.volumes()) {
                 new ServiceChecks(survey, findings).requireHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
                         .formatted(

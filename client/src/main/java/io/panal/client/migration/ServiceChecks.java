@@ -97,7 +97,7 @@ record ServiceChecks(Survey survey, Findings findings) {
                     service.subject(),
                     "its mount %s has an id that differs in Panal: move it by hand, with --stop-only and `panal volume carry --as`"
                             .formatted(source));
-        } else if (hasSlot && !service.isStopped() && last > service.replicas()) {
+        } else if (hasSlot && last > service.replicas()) {
             findings.refuse(
                     service.subject(),
                     "Panal would not run slot %1$d, which has files in %2$s: run `docker service scale %3$s=%1$d`, or move it by hand"
