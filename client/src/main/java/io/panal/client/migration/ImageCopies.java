@@ -69,7 +69,8 @@ record ImageCopies(Swarms swarms) {
             return;
         }
         try {
-            swarms.panal().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
+            // Panal would answer with its copy.
+            swarms.docker().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
         } catch (RefusedException _) {
             findings.refuse(
                     subject(image),

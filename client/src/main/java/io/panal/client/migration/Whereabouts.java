@@ -138,7 +138,7 @@ record Whereabouts(List<String> nodes, List<Held> volumes, long running) {
         if (isOfOneTask(service, name) && copies.size() > 1) {
             findings.refuse(
                     service.subject(),
-                    "volume %s is on %s, and no task shows which one counts: start the service in Docker, or remove the old copies"
+                    "volume %s is on %s, and no task shows which one counts: start the service in Docker on the right node, or remove the old copies"
                             .formatted(name, copies.stream().map(Held::node).collect(Collectors.joining(" and "))));
         }
         return copies;
