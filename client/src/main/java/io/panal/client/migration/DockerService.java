@@ -1,5 +1,6 @@
 package io.panal.client.migration;
 
+import io.panal.client.stack.ExportedStack;
 import io.panal.client.deploy.SwarmVolumes;
 import java.util.stream.Stream;
 import java.util.stream.Collectors;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 ///
 /// @param object as the API lists it
 record DockerService(JsonObject object, List<JsonObject> tasks) {
-    static final String LABEL = "panal.migration";
+    static final String LABEL = ExportedStack.MOVE_LABEL;
 
     /// Unlike scaling to 0, a constraint that no node meets keeps the containers with their anonymous volumes.
     private static final String NOWHERE = "node.id==moved-to-panal";

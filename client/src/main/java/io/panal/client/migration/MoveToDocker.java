@@ -166,7 +166,7 @@ public final class MoveToDocker {
                 || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
                         .isEmpty()) {
             if (swarms.hasPassed(began, request.timeout())) {
-                throw new IOException("the tasks have not ended in time: see whether all nodes are ready in both swarms");
+                throw new IOException("the tasks have not ended in time: see `panal node ls`; --force does not wait for a node that is down");
             }
             swarms.pause();
         }

@@ -21,6 +21,9 @@ import java.util.Optional;
 /// @param differences lines that say why the file is refused, or what its deployment would change
 /// @param notes what the user should know although nothing differs
 public record ExportedStack(String text, Optional<StackPlan> plan, List<String> differences, List<String> notes) {
+    /// Docker's services have this label while they are stopped for a move.
+    public static final String MOVE_LABEL = "panal.migration";
+
     public ExportedStack {
         differences = List.copyOf(differences);
         notes = List.copyOf(notes);
@@ -40,6 +43,12 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
             running = running.adopting(outside(engine, name, moreServices.isEmpty()), engine);
             notes.add("service %s is in no stack: the file deploys it as %s, so remove it first"
                     .formatted(name, running.services().getLast().text("Spec.Name")));
+        }
+        if (running.services().stream()
+                .anyMatch(service -> service.strings("Spec.Labels").containsKey(MOVE_LABEL))) {
+            throw CommandFailure.because(
+                    "stack %1$s is stopped for a move, so the file would lack its ports and run nowhere: export it from Panal, or after `panal stack move --back %1$s`"
+                            .formatted(stack));
         }
         running.services().forEach(service -> addNotes(service.tree("Spec"), notes));
         String text = "# panal stack deploy -f FILE " + stack + "\n" + Yaml.of(running.project(engine, true));
