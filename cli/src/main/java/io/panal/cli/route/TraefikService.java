@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// @param spec its spec, in the form of the Engine API
 record TraefikService(JsonObject spec) {
     private static final Pattern IMAGE = Pattern.compile("(.*/)?traefik(:(?!v?1\\b)[^/]*|@.*)?");
-    private static final Pattern FLAG = Pattern.compile("(?s)--([^=\\s]+)[=\\s]?(.*)");
+    private static final Pattern FLAG = Pattern.compile("(?s)--?([^=\\s]+)[=\\s]?(.*)");
 
     /// Any deployer can run Traefik's image, so a service is taken unasked only with a port or a bind mount, which
     /// need an administrator's grant.
@@ -79,12 +79,13 @@ record TraefikService(JsonObject spec) {
         return options;
     }
 
-    /// By their names in lower case; also those in a script for a shell. Traefik joins repeated lists.
+    /// By their names in lower case; also those in a script for a shell. Traefik joins repeated lists, and
+    /// takes one dash for two.
     Map<String, String> flags() {
         Map<String, String> flags = new TreeMap<>();
         String line = String.join(" ", container().texts("Command")) + " "
                 + String.join(" ", container().texts("Args"));
-        for (String word : line.split("[\"']?[\\s\\\\]+[\"']?(?=--)", -1)) {
+        for (String word : line.split("[\"']?[\\s\\\\]+[\"']?(?=--|-[a-zA-Z]{3,}[.=])", -1)) {
             Matcher flag = FLAG.matcher(word);
             if (flag.matches()) {
                 String name = flag.group(1).toLowerCase(Locale.ROOT);

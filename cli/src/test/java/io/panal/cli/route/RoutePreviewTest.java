@@ -103,6 +103,7 @@ class RoutePreviewTest {
             entrypoints.safe.address=10.0.0.1:8443        ; r.entrypoints=safe        ; "safe" may be private
             entrypoints.https.asDefault                   ; r.tls=true                ; "https" may be private
             entrypoints.safe.http.middlewares=lan@file    ; r.middlewares=sso@file    ; a.test [allow, auth] ok
+            api -entrypoints.safe.http.middlewares=lan@file ; r.tls=true              ; a.test [allow] ok
             entrypoints.safe.http.middlewares=geo@file    ; r.entrypoints=safe        ; [] middleware geo@file
             entrypoints.safe.http.tls.options=mutual@file ; r.entrypoints=safe        ; [] the TLS options mutual
             providers.swarm.exposedByDefault=false        ; r.tls=true                ; traefik.enable=true is missing
