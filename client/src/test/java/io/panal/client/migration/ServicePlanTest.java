@@ -1,0 +1,128 @@
+package io.panal.client.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.volume.DockerVolumes.Found;
+import io.panal.client.volume.DockerVolumes.Listing;
+import io.panal.client.volume.DockerVolumes.State;
+import io.panal.client.volume.DockerVolumes.User;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Which files a service of Docker takes along, and when it must stay.
+class ServicePlanTest {
+    private final JsonObject service = JsonObject.empty().put("ID", "db");
+    private final List<JsonObject> tasks = new ArrayList<>();
+    private final List<Found> volumes = new ArrayList<>();
+    private final List<String> withoutDocker = new ArrayList<>();
+
+    private void volume(String node, String name, User... users) {
+        volumes.add(new Found(node, node, name, State.FILLED, "", List.of(users)));
+    }
+
+    private User task(long slot, String node, String state) {
+        String id = "task" + tasks.size();
+        boolean isRunning = state.equals("running");
+        tasks.add(JsonObject.empty()
+                .put("ID", id)
+                .put("Slot", slot)
+                .put("NodeID", node)
+                .put("DesiredState", isRunning ? "running" : "shutdown")
+                .put("Status", Map.of("State", state, "ContainerStatus", Map.of("ContainerID", id))));
+        return new User(id, "db", id, "/data", isRunning);
+    }
+
+    private Inventory swarm(Map<String, JsonObject> services) {
+        List<JsonObject> nodes = Stream.of("one", "two")
+                .map(name -> JsonObject.empty()
+                        .put("ID", name)
+                        .put("Description", Map.of("Hostname", name))
+                        .put("Status", Map.of("State", "ready")))
+                .toList();
+        JsonObject swarm = JsonObject.empty();
+        swarm.make("Spec.Orchestration").put("TaskHistoryRetentionLimit", 5L);
+        return new Inventory(swarm, nodes, services, Map.of("db", tasks), Map.of(), Map.of(), Map.of(), Map.of());
+    }
+
+    /// @return the obstacles, or else what is carried
+    private String plan(long replicas, String source) throws IOException {
+        service.make("Spec").put("Name", "db").make("Mode.Replicated").put("Replicas", replicas);
+        service.make("Spec.TaskTemplate.ContainerSpec")
+                .put("Mounts", List.of(Map.of("Type", "volume", "Source", source, "Target", "/data")));
+        var listing = new Listing(volumes, List.of(), withoutDocker);
+        var survey = new Survey(swarm(Map.of("db", service)), swarm(Map.of()), listing);
+        var findings = new Findings();
+        List<String> carried = new ArrayList<>();
+        for (ServicePlan plan : ServicePlan.of(survey.services(), survey, findings)) {
+            new ServiceChecks(survey, findings).check(plan, Set.of("db"));
+            plan.whereabouts()
+                    .volumes()
+                    .forEach(held -> carried.add(held.toPanal(listing).name() + "@" + held.node()));
+        }
+        return String.join(" ", findings.obstacles().isEmpty() ? carried : findings.obstacles());
+    }
+
+    @Test
+    void anAnonymousVolumeIsNotMistakenForAnOldOneWithItsNewName() throws IOException {
+        volume("one", "db_data");
+        volume("one", "a".repeat(64), task(1, "one", "running"));
+        assertThat(plan(1, "")).isEqualTo("a".repeat(64) + "@one");
+    }
+
+    @Test
+    void anOldTaskDoesNotChooseTheCopyOfAServiceWithoutReplicas() throws IOException {
+        volume("one", "data", task(1, "one", "shutdown"));
+        volume("two", "data");
+        assertThat(plan(0, "data")).contains("no task shows which one counts");
+    }
+
+    @Test
+    void theCopyOfAnAbandonedSlotStays() throws IOException {
+        volume("one", "data", task(1, "one", "failed"));
+        volume("two", "data", task(2, "two", "running"));
+        assertThat(plan(1, "data")).isEqualTo("data@two");
+    }
+
+    @Test
+    void idleSlotsComeAlong() throws IOException {
+        volume("one", "db-1", task(1, "one", "running"));
+        volume("two", "db-1");
+        volume("two", "db-2");
+        volume("two", "db-2024");
+        assertThat(plan(1, "{{.Service.Name}}-{{.Task.Slot}}")).isEqualTo("db-1@one db-2@two");
+    }
+
+    @Test
+    void aMountMustMeanTheSameVolumeInPanal() throws IOException {
+        volume("one", "data2", task(2, "one", "running"));
+        assertThat(plan(1, "data{{.Task.Slot}}")).contains("would not run slot 2");
+        assertThat(plan(1, "data{{.Node.ID}}")).contains("an id that differs");
+    }
+
+    @Test
+    void aFailedOneOffDoesNotRunAgain() throws IOException {
+        volume("one", "data", task(1, "one", "failed"));
+        assertThat(plan(1, "data")).isEqualTo("data@one");
+        service.make("Spec.TaskTemplate.RestartPolicy").put("Condition", "none");
+        assertThat(plan(1, "data")).isEmpty();
+    }
+
+    @Test
+    void oldTasksAreNotStoppedAfterAFailedUpdate() throws IOException {
+        volume("one", "data", task(1, "one", "running"));
+        service.make("UpdateStatus").put("State", "paused");
+        assertThat(plan(1, "data")).contains("docker service rollback db");
+    }
+
+    @Test
+    void aNodeMustFindItsDocker() throws IOException {
+        withoutDocker.add("two");
+        assertThat(plan(0, "data")).contains("node two: Panal does not find Docker");
+    }
+}
