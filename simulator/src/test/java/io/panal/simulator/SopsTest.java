@@ -44,7 +44,7 @@ class SopsTest {
                                     .start()
                                     .waitFor()
                             == 0,
-                    "Debian has no sops, and this host has no micromamba to fetch it");
+                    "this host has no micromamba to fetch sops, which Debian lacks");
             run("micromamba create -qy -p %s -c conda-forge go-sops=3.13.1 age".formatted(PROGRAMS.getParent()));
         }
     }
