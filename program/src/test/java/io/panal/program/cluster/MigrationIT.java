@@ -1,5 +1,6 @@
 package io.panal.program.cluster;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -43,7 +44,7 @@ class MigrationIT {
 
     @AfterAll
     void clear() {
-        swarm.close();
+        Optional.ofNullable(swarm).ifPresent(DockerSwarm::close);
     }
 
     /// Runs the commands of one step of the guide. The fixture has installed the package.
