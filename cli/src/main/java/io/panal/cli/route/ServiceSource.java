@@ -1,5 +1,6 @@
 package io.panal.cli.route;
 
+import io.panal.client.migration.OriginalSpecs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.cli.command.Session;
@@ -10,7 +11,6 @@ import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.StackPlan;
-import io.panal.core.access.Operation;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ServiceSpec;
 import java.io.IOException;
@@ -32,9 +32,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
-                engine.list(Operation.SERVICE_LIST).stream()
-                        .map(service -> service.tree("Spec"))
-                        .toList(),
+                OriginalSpecs.list(engine),
                 Optional.of(engine),
                 address.place() instanceof DaemonAddress.Place.Unix);
     }
