@@ -105,10 +105,14 @@ public record ImagePinning(
         return spec.make("TaskTemplate.ContainerSpec");
     }
 
-    /// Whether the service uses this image already, with any digest.
+    /// Whether the service uses this image already, with any digest, or as the copy that came from Docker.
     private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> there) {
-        String deployed =
-                there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
+        JsonObject service = there.getOrDefault(spec.text("Name"), JsonObject.empty());
+        String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
+        String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
+        if (deployed.contains(":moved-") && !written.isEmpty() && Registry.asked(written).equals(image)) {
+            return true;
+        }
         return !deployed.isEmpty()
                 && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image))
                         || ImageNames.withoutDigest(deployed).equals(image));

@@ -33,9 +33,12 @@ record StackChanges(
         Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
         VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
         warnings.addAll(volumes.warnings());
+        HostTies ties = HostTies.of(requests, changes);
+        warnings.addAll(ties.warnings());
         List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
         ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
         ofServices.addAll(volumes.refusals());
+        ofServices.addAll(ties.refusals());
         ofServices.addAll(EarlyRefusals.denials(requests, changes));
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
