@@ -52,7 +52,7 @@ public final class MigrationCommands {
                         "Move stacks with their volumes from Docker's swarm, or back",
                         """
                         --back   Move them back to Docker, with the data written meanwhile
-                        --force   Part stacks that share a network; with --back, also drop changes to their services
+                        --force   Part stacks that share a network, or leave sites without a proxy; with --back, also drop changes to their services
                         %s--stop-only   Only stop them in Docker and free their ports, to move by hand
                         --timeout duration   Give up waiting after this time (default 10m)
                         --without list   Stop this service in Docker, but do not start it in Panal

@@ -215,6 +215,10 @@ public final class MoveToDocker {
         JsonObject spec = next.service().original();
         Whereabouts whereabouts = next.whereabouts();
         whereabouts.nameVolumesIn(spec);
+        whereabouts.volumes().stream()
+                .filter(Whereabouts.Held::isAnonymous)
+                .forEach(held -> swarms.say("Note: %s: its files at %s are in the volume %s: add it to the compose file"
+                        .formatted(next.service().subject(), held.target(), held.name())));
         boolean hasFiles = !whereabouts.volumes().isEmpty()
                 || next.service().mounts().stream().anyMatch(ServicePlan::isOfHost);
         if (!hasFiles || next.service().isGlobal()) {

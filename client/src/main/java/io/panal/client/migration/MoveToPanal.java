@@ -128,14 +128,14 @@ public final class MoveToPanal {
         Set<String> names = services.stream().map(DockerService::name).collect(Collectors.toSet());
         request.omitted().stream()
                 .filter(name -> !names.contains(name))
-                .forEach(name -> findings.refuse("--without " + name, "these stacks have no such service"));
+                .forEach(name -> findings.refuse("--without " + name, "these stacks have no such service; they have " + String.join(", ", new TreeSet<>(names))));
         services.removeIf(service -> request.omitted().contains(service.name()));
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), service -> !service.isStopped(), findings);
         }
         List<ServicePlan> plans = ServicePlan.of(services, survey, findings);
         var checks = new ServiceChecks(survey, findings);
-        checks.checkProxies(plans, request.omitted());
+        checks.checkProxies(plans, request);
         checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);

@@ -124,9 +124,11 @@ record ServiceChecks(Survey survey, Findings findings) {
     }
 
     /// Panal's proxy and another one cannot both have the ports 80 and 443.
-    ///
-    /// @param omitted the services that stop in Docker, and do not start in Panal
-    void checkProxies(List<ServicePlan> plans, Set<String> omitted) throws IOException {
+    void checkProxies(List<ServicePlan> plans, MoveRequest request) throws IOException {
+        boolean needsTraefik = plans.stream()
+                .map(plan -> plan.spec().strings("Labels").keySet())
+                .filter(keys -> !keys.contains(Label.HTTPS.key()))
+                .anyMatch(keys -> keys.stream().anyMatch(key -> key.startsWith("traefik.http.")));
         boolean readsLabels = new HttpsSettings(survey.panal().swarm().strings("Spec.Labels")).readsTraefikLabels();
         boolean hasRoutes = Stream.concat(
                         plans.stream().map(plan -> plan.spec().strings("Labels")),
@@ -136,8 +138,12 @@ record ServiceChecks(Survey survey, Findings findings) {
         for (DockerService service : survey.services()) {
             boolean isMoving =
                     plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));
-            if (omitted.contains(service.name())) {
-                if (isTraefik(service) && !readsLabels) {
+            if (request.omitted().contains(service.name())) {
+                if (isTraefik(service) && !readsLabels && needsTraefik && !request.isForced()) {
+                    findings.refuse(
+                            service.subject(),
+                            "nothing would serve its sites: first run the `panal route settings` that `panal import` prints, or add --force");
+                } else if (isTraefik(service) && !readsLabels) {
                     findings.note(
                             service.subject(),
                             "its labels give no routes until `panal route settings --traefik-labels`");

@@ -32,14 +32,14 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
             }
         }
         for (ServicePlan plan : plans) {
-            plan.translate(survey);
+            plan.translate(survey, findings);
             plan.redirectMounts(findings);
             plan.place(plans, survey, findings);
         }
         return plans;
     }
 
-    private void translate(Survey survey) {
+    private void translate(Survey survey, Findings findings) {
         List<JsonObject> attachments = Inventory.attachments(spec);
         attachments.forEach(
                 attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
@@ -48,10 +48,15 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
                 .put("Networks", attachments.stream().map(JsonObject::map).toList());
         refer("Secret", survey.panal().secrets());
         refer("Config", survey.panal().configs());
+        List<String> previous = Placements.constraints(spec);
         Placements.replace(
                 spec,
-                Placements.constraints(spec).stream()
+                previous.stream()
                         .map(constraint -> Placements.translated(constraint, survey.docker(), survey.panal())));
+        Placements.constraints(spec).stream()
+                .filter(constraint -> !previous.contains(constraint))
+                .forEach(constraint -> findings.note(
+                        service.subject(), "nodes have other ids in Panal: write %s in the compose file".formatted(constraint)));
         whereabouts.nameVolumesIn(spec);
     }
 

@@ -48,7 +48,7 @@ final class SwarmPorts {
             PortOwners.HERE
                     .find("udp", dataPathPort.get())
                     .ifPresent(owner -> taken.add(
-                            "%d/udp, for overlay networks, by %s: choose another with docker swarm init --data-path-port PORT"
+                            "%d/udp, for overlay networks, by %s: choose another with swarm init --data-path-port PORT"
                                     .formatted(dataPathPort.get(), owner.shown())));
         }
         if (!taken.isEmpty()) {

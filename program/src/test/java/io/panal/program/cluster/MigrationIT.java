@@ -218,6 +218,7 @@ class MigrationIT {
     @Test
     @Order(3)
     void tenCommandsMoveEveryRowAndSecret() {
+        assertThat(refused(commands(4).getFirst())).contains("nothing would serve its sites");
         follow(3);
         assertThat(refused("panal stack move blog edge notes")).contains("--without edge_traefik");
         measure("the move", () -> {
@@ -226,6 +227,8 @@ class MigrationIT {
         });
 
         assertThat(typed).hasSizeLessThanOrEqualTo(10);
+        assertThat(follow(3)).doesNotContain("gets no route");
+        assertThat(refused("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
         for (String machine : DockerSwarm.MACHINES) {
             assertThat(swarm.place().inside(machine, """
                             export DOCKER_HOST=unix:///run/panal/docker.sock
