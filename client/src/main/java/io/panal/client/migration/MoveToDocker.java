@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.HashSet;
+import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
@@ -40,6 +42,7 @@ public final class MoveToDocker {
             Survey survey = Survey.read(swarms);
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
             inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
+            inPanal(survey, request).forEach(service -> requireStoppable(service, survey.panal()));
         }
         undo();
     }
@@ -87,14 +90,27 @@ public final class MoveToDocker {
         }
     }
 
+    /// Tasks outlive their daemon, so Docker's would write beside them.
+    private void requireStoppable(JsonObject service, Inventory panal) {
+        panal.tasks().getOrDefault(service.text("ID"), List.of()).stream()
+                .filter(TaskWaits::hasProcess)
+                .map(task -> panal.hostname(task.text("NodeID")))
+                .filter(hostname -> !hostname.isEmpty() && panal.readyNode(hostname).isEmpty())
+                .forEach(hostname -> findings.refuse(
+                        "service " + service.text("Spec.Name"),
+                        "its task may still run on %s, which is down in Panal: start Panal there, or add --force if that server is off"
+                                .formatted(hostname)));
+    }
+
     /// Panal may have moved a volume, or created one that Docker never had.
     private Whereabouts located(DockerService service, List<JsonObject> pins, Survey survey) throws IOException {
         Whereabouts previous = Whereabouts.read(service.mark());
         List<String> named = SwarmVolumes.named(service.original());
         List<Whereabouts.Held> volumes = new ArrayList<>(previous.volumes());
+        Set<String> written = survey.panal().volumeNames();
         for (JsonObject pin : pins) {
             String name = pin.text("Name");
-            if (named.contains(name)) {
+            if (named.contains(name) || (service.mayMount(name) && !written.contains(name))) {
                 volumes.add(new Whereabouts.Held("", name, name, ""));
             }
             volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);
@@ -105,7 +121,7 @@ public final class MoveToDocker {
                             held.subject(),
                             "Docker has other files under this name: remove them, or use `panal volume move`"));
         }
-        var located = new Whereabouts(previous.nodes(), volumes, previous.wasRunning());
+        var located = new Whereabouts(previous.nodes(), volumes, previous.running());
         located.volumeNodes().forEach(node -> survey.requireNode(node, findings));
         if (!request.isForced()
                 && located.volumeNodes().size() > 1
@@ -146,22 +162,28 @@ public final class MoveToDocker {
                 .filter(DockerService::isStopped)
                 .toList();
         Duration began = swarms.session().elapsed();
-        while (hasEndingTasks()
+        while (hasEndingTasks(survey)
                 || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
                         .isEmpty()) {
             if (swarms.hasPassed(began, request.timeout())) {
-                throw new IOException("the tasks have not ended in time");
+                throw new IOException("the tasks have not ended in time: see whether all nodes are ready in both swarms");
             }
             swarms.pause();
         }
     }
 
-    private boolean hasEndingTasks() throws IOException {
+    /// Where Docker is ready, the server is on, and tasks run even if Panal's daemon has ended.
+    private boolean hasEndingTasks(Survey survey) throws IOException {
         List<JsonObject> tasks = swarms.panal().list(Operation.TASK_LIST);
         Set<String> services = swarms.panal().list(Operation.SERVICE_LIST).stream()
                 .map(service -> service.text("ID"))
                 .collect(Collectors.toSet());
-        Set<String> active = ProgressState.activeNodes(swarms.panal());
+        Set<String> active = new HashSet<>(ProgressState.activeNodes(swarms.panal()));
+        if (!request.isForced()) {
+            survey.panal().nodes().stream()
+                    .filter(node -> survey.docker().readyNode(Inventory.hostnameOf(node)).isPresent())
+                    .forEach(node -> active.add(node.text("ID")));
+        }
         return tasks.stream()
                 .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
     }
@@ -197,10 +219,9 @@ public final class MoveToDocker {
             JsonObject spec = DockerService.marked(placed(next, docker), next.whereabouts(), "start-first");
             started.add(next.service().isStopped() ? next.service().update(swarms.docker(), spec) : next.service());
         }
-        List<String> awaited = services.stream()
+        Map<String, Long> awaited = services.stream()
                 .filter(next -> next.whereabouts().wasRunning())
-                .map(next -> next.service().name())
-                .toList();
+                .collect(Collectors.toMap(next -> next.service().name(), next -> next.whereabouts().running()));
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw new IOException(Findings.section("Not all tasks run in Docker:", reasons));

@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
@@ -37,7 +39,7 @@ public final class MoveToPanal {
         Plan plan = prepare();
         List<String> failures;
         try (var _ = new Interruption(() -> swarms.say(advice()))) {
-            List<String> awaited = stop(plan);
+            Map<String, Long> awaited = stop(plan);
             failures = start(plan);
             if (failures.isEmpty()) {
                 finish(plan, awaited);
@@ -64,8 +66,10 @@ public final class MoveToPanal {
         var findings = new Findings();
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
-            for (Whereabouts.Held held : Whereabouts.of(service, survey.docker(), survey.volumes(), findings)
-                    .volumes()) {
+            new ServiceChecks(survey, findings).requireUpdated(service);
+            Whereabouts whereabouts = Whereabouts.of(service, survey.docker(), survey.volumes(), findings);
+            whereabouts.nodes().forEach(node -> survey.requireNode(node, findings));
+            for (Whereabouts.Held held : whereabouts.volumes()) {
                 new ServiceChecks(survey, findings).requireHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
                         .formatted(
@@ -139,17 +143,16 @@ public final class MoveToPanal {
         checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);
-            plan.container()
-                    .put(
-                            "Image",
-                            new ImageCopies(swarms).nameInPanal(plan.service().image()));
+            var images = new ImageCopies(swarms);
+            images.requireSame(plan.service().image(), findings);
+            plan.container().put("Image", images.nameInPanal(plan.service().image()));
         }
         return new Plan(survey, lasting(survey), plans);
     }
 
-    /// @return the services that must run in Panal afterwards
-    private List<String> stop(Plan plan) throws IOException {
-        List<String> awaited = new ArrayList<>();
+    /// @return how many tasks must run in Panal afterwards, by service
+    private Map<String, Long> stop(Plan plan) throws IOException {
+        Map<String, Long> awaited = new TreeMap<>();
         List<ParallelRequests.Work<DockerService>> stops = new ArrayList<>();
         for (DockerService service : plan.services()) {
             Whereabouts whereabouts = plan.survey().whereabouts(service);
@@ -158,7 +161,7 @@ public final class MoveToPanal {
                 stops.add(docker -> service.update(docker, service.stopped(whereabouts)));
             }
             if (whereabouts.wasRunning() && !request.omitted().contains(service.name())) {
-                awaited.add(service.name());
+                awaited.put(service.name(), whereabouts.running());
             }
         }
         try (var requests = new ParallelRequests(swarms.docker(), ParallelRequests.CONNECTIONS)) {
@@ -226,8 +229,9 @@ public final class MoveToPanal {
     }
 
     private Optional<String> create(EngineClient panal, ServicePlan plan, Survey survey) throws IOException {
+        // A deployment is refused for an external volume that no task has created yet.
         RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)
-                .with("deployment", deployment)
+                .with("deployment", plan.whereabouts().wasRunning() ? deployment : "")
                 .with("companions", String.join(",", plan.sharers(survey)) + ",");
         try {
             panal.post(path, plan.spec().map(), swarms.login(plan.service().image()));
@@ -244,7 +248,7 @@ public final class MoveToPanal {
         }
     }
 
-    private void finish(Plan plan, List<String> awaited) throws CommandFailure, IOException {
+    private void finish(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw CommandFailure.because(Findings.section("Not all tasks run in Panal:", reasons) + "\n" + advice());
@@ -252,7 +256,7 @@ public final class MoveToPanal {
         if (plan.services().isEmpty()) {
             throw CommandFailure.because("nothing was moved: jobs stay in Docker, because they would run again");
         }
-        SwarmRoutes.printAddresses(swarms.session(), awaited::contains);
+        SwarmRoutes.printAddresses(swarms.session(), awaited::containsKey);
         swarms.say("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.names()));
     }
 }

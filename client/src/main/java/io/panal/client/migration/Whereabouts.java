@@ -1,5 +1,7 @@
 package io.panal.client.migration;
 
+import java.util.TreeSet;
+import java.util.HashSet;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.volume.DockerVolumes;
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
 /// Where a service's tasks and local volumes are.
 ///
 /// @param nodes the host names of its tasks
-/// @param wasRunning whether a task ran before the stop; nobody waits for a service that was broken already
-record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
+/// @param running how many tasks ran before the stop; nobody waits for those that were broken already
+record Whereabouts(List<String> nodes, List<Held> volumes, long running) {
     /// A volume on one node.
     ///
     /// @param dockerName differs from `name` for an anonymous volume
@@ -69,14 +71,22 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .filter(found -> found.state() != DockerVolumes.State.ELSEWHERE)
                 .toList();
         List<Held> volumes = new ArrayList<>();
+        Set<String> written = docker.volumeNames();
+        Set<String> taken = new HashSet<>(written);
+        listing.volumes().forEach(found -> taken.add(found.name()));
         for (Found found : local) {
             found.users().stream()
                     .filter(user -> ids.contains(user.task()))
-                    .flatMap(user -> mounted(service, found, user.target(), findings).stream())
+                    .flatMap(user -> mounted(service, found, user.target(), taken, findings).stream())
                     .forEach(volumes::add);
         }
-        for (String name : SwarmVolumes.named(service.object().tree("Spec"))) {
-            if (!service.isSingle()
+        Set<String> names = new TreeSet<>(SwarmVolumes.named(service.object().tree("Spec")));
+        local.stream()
+                .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
+                .filter(found -> found.users().stream().allMatch(user -> user.service().equals(service.name())))
+                .forEach(found -> names.add(found.name()));
+        for (String name : names) {
+            if (!isOfOneTask(service, name)
                     || volumes.stream().noneMatch(held -> held.name().equals(name))) {
                 volumes.addAll(copies(service, name, local, findings));
             }
@@ -85,10 +95,18 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .map(task -> docker.hostname(task.text("NodeID")))
                 .filter(hostname -> !hostname.isEmpty())
                 .toList();
-        return new Whereabouts(nodes, volumes, service.isRunning());
+        return new Whereabouts(nodes, volumes, service.tasks().stream().filter(TaskWaits::hasProcess).count());
     }
 
-    private static Optional<Held> mounted(DockerService service, Found found, String target, Findings findings) {
+    private static boolean isOfOneTask(DockerService service, String volume) {
+        List<String> sources = SwarmVolumes.named(service.object().tree("Spec"));
+        return service.isSingle()
+                || (!sources.contains(volume) && sources.stream().anyMatch(source -> source.contains(".Task.Slot")));
+    }
+
+    /// @param taken the names that an anonymous volume must not get; its own is added
+    private static Optional<Held> mounted(
+            DockerService service, Found found, String target, Set<String> taken, Findings findings) {
         if (!found.isAnonymous()
                 || SwarmVolumes.named(service.object().tree("Spec")).contains(found.name())) {
             return Optional.of(named(found));
@@ -103,7 +121,8 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                             .formatted(target));
             return Optional.empty();
         }
-        String name = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        String plain = service.name() + target.replaceAll("[^a-zA-Z0-9.-]+", "_");
+        String name = taken.add(plain) ? plain : plain + "_" + found.name().substring(0, 12);
         findings.note(
                 service.subject(),
                 "its anonymous volume at %s becomes the volume %s: add it to the compose file if its files matter"
@@ -116,10 +135,10 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
                 .map(Whereabouts::named)
                 .toList();
-        if (service.isSingle() && copies.size() > 1) {
+        if (isOfOneTask(service, name) && copies.size() > 1) {
             findings.refuse(
                     service.subject(),
-                    "volume %s is on %s, and no task shows which one counts: start the service in Docker, or remove the old copies"
+                    "volume %s is on %s, and no task shows which one counts: start the service in Docker on the right node, or remove the old copies"
                             .formatted(name, copies.stream().map(Held::node).collect(Collectors.joining(" and "))));
         }
         return copies;
@@ -127,6 +146,10 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
 
     private static Held named(Found found) {
         return new Held(found.hostname(), found.name(), found.name(), "");
+    }
+
+    boolean wasRunning() {
+        return running > 0;
     }
 
     List<String> volumeNodes() {
@@ -156,7 +179,7 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                         .put("Target", volume.target())
                         .map())
                 .toList();
-        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("WasRunning", wasRunning);
+        return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("Running", running);
     }
 
     static Whereabouts read(JsonObject json) {
@@ -164,6 +187,6 @@ record Whereabouts(List<String> nodes, List<Held> volumes, boolean wasRunning) {
                 .map(held ->
                         new Held(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))
                 .toList();
-        return new Whereabouts(json.texts("Nodes"), volumes, json.isTrue("WasRunning"));
+        return new Whereabouts(json.texts("Nodes"), volumes, json.number("Running"));
     }
 }
