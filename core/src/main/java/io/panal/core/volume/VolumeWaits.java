@@ -67,7 +67,7 @@ public final class VolumeWaits {
                 .orElse("");
         boolean isActive = volume.owner().flatMap(view.nodes()::find).stream()
                 .allMatch(node -> node.spec().availability() == Node.Availability.ACTIVE);
-        return "%1$s%2$s: %4$s with `panal volume move %3$s NODE`, or give the data up with `panal volume forget %3$s`"
+        return "%1$s%2$s: %4$s with `panal volume move %3$s NODE`"
                 .formatted(
                         where,
                         failed,
