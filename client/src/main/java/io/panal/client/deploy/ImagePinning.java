@@ -77,7 +77,7 @@ public record ImagePinning(
             String image = image(spec);
             container(spec).put("Image", image);
             Registry registry = found.get(image);
-            if (registry != null) {
+            if (registry != null && !runsWithoutPlatforms(image, spec, there)) {
                 pin(spec, image, registry);
             } else if (isRunning(image, spec, there)) {
                 keep(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
@@ -116,6 +116,13 @@ public record ImagePinning(
         return !deployed.isEmpty()
                 && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image))
                         || ImageNames.withoutDigest(deployed).equals(image));
+    }
+
+    /// The registry could only add platforms to a digest that runs already, and that would replace the tasks.
+    private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> there) {
+        return ImageNames.hasDigest(image)
+                && isRunning(image, spec, there)
+                && there.getOrDefault(spec.text("Name"), JsonObject.empty()).trees("Spec.TaskTemplate.Placement.Platforms").isEmpty();
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

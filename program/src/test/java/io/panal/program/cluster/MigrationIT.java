@@ -228,6 +228,7 @@ class MigrationIT {
         });
 
         assertThat(typed).hasSizeLessThanOrEqualTo(10);
+        run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog").must();
         assertThat(follow(3)).doesNotContain("gets no route");
         assertThat(refused("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
         for (String machine : DockerSwarm.MACHINES) {
