@@ -69,7 +69,8 @@ class StackVolumesTest {
 
     @Test
     void aFileFromBeforeAMigrationDoesNotSilentlyPartAServiceFromItsHost() throws IOException {
-        String file = "services: {web: {image: web, volumes: ['%s:/a'], deploy: {replicas: 0, placement: {constraints: [%s]}}}}";
+        String file =
+                "services: {web: {image: web, volumes: ['%s:/a'], deploy: {replicas: 0, placement: {constraints: [%s]}}}}";
         String id = "node.id==" + "a".repeat(25);
         stack("deploy", file.formatted("/run/panal/docker.sock", id), 0);
         assertThat(stack("diff", file.formatted("/var/run/docker.sock", id), 1)).contains("which is Docker's");
@@ -80,7 +81,8 @@ class StackVolumesTest {
 
         stack("deploy", file.formatted("/srv", "node.hostname==one"), 0);
         assertThat(stack("diff", file.formatted("/srv", ""), 1)).contains("loses the constraint node.hostname==one");
-        assertThat(stack("diff", file.formatted("/srv", "node.labels.disk==big"), 1)).doesNotContain("Warning");
+        assertThat(stack("diff", file.formatted("/srv", "node.labels.disk==big"), 1))
+                .doesNotContain("Warning");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.panal.cli.route;
 
-import io.panal.client.migration.OriginalSpecs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.panal.cli.command.Session;
@@ -9,6 +8,7 @@ import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
+import io.panal.client.migration.OriginalSpecs;
 import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.codec.Codec;
@@ -32,9 +32,7 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
 
     static ServiceSource of(EngineClient engine, DaemonAddress address) throws IOException {
         return new ServiceSource(
-                OriginalSpecs.list(engine),
-                Optional.of(engine),
-                address.place() instanceof DaemonAddress.Place.Unix);
+                OriginalSpecs.list(engine), Optional.of(engine), address.place() instanceof DaemonAddress.Place.Unix);
     }
 
     /// Makes no plan of the stacks, because that needs their secrets and a swarm.

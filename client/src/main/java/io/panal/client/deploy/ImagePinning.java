@@ -110,7 +110,9 @@ public record ImagePinning(
         JsonObject service = there.getOrDefault(spec.text("Name"), JsonObject.empty());
         String deployed = service.text("Spec.TaskTemplate.ContainerSpec.Image");
         String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
-        if (deployed.contains(":moved-") && !written.isEmpty() && Registry.asked(written).equals(image)) {
+        if (deployed.contains(":moved-")
+                && !written.isEmpty()
+                && Registry.asked(written).equals(image)) {
             return true;
         }
         return !deployed.isEmpty()
@@ -122,7 +124,9 @@ public record ImagePinning(
     private static boolean runsWithoutPlatforms(String image, JsonObject spec, Map<String, JsonObject> there) {
         return ImageNames.hasDigest(image)
                 && isRunning(image, spec, there)
-                && there.getOrDefault(spec.text("Name"), JsonObject.empty()).trees("Spec.TaskTemplate.Placement.Platforms").isEmpty();
+                && there.getOrDefault(spec.text("Name"), JsonObject.empty())
+                        .trees("Spec.TaskTemplate.Placement.Platforms")
+                        .isEmpty();
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

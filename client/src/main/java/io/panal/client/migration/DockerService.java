@@ -1,18 +1,14 @@
 package io.panal.client.migration;
 
-import io.panal.client.stack.ExportedStack;
-import io.panal.client.deploy.SwarmVolumes;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.Set;
 import io.panal.client.deploy.ChosenPorts;
+import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
+import io.panal.client.stack.ExportedStack;
 import io.panal.core.access.Operation;
 import io.panal.core.access.Stacks;
 import java.io.IOException;
@@ -20,7 +16,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A service of Docker's swarm.
 ///

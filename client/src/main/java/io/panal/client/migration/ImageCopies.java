@@ -1,7 +1,5 @@
 package io.panal.client.migration;
 
-import java.util.stream.Stream;
-import java.util.List;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
@@ -11,7 +9,9 @@ import io.panal.core.access.Operation;
 import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Brings the images of Docker's services to this manager of Panal, from which other nodes get them.
 record ImageCopies(Swarms swarms) {

@@ -1,7 +1,5 @@
 package io.panal.client.migration;
 
-import java.util.HashSet;
-import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
@@ -14,7 +12,9 @@ import io.panal.core.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,7 +95,8 @@ public final class MoveToDocker {
         panal.tasks().getOrDefault(service.text("ID"), List.of()).stream()
                 .filter(TaskWaits::hasProcess)
                 .map(task -> panal.hostname(task.text("NodeID")))
-                .filter(hostname -> !hostname.isEmpty() && panal.readyNode(hostname).isEmpty())
+                .filter(hostname ->
+                        !hostname.isEmpty() && panal.readyNode(hostname).isEmpty())
                 .forEach(hostname -> findings.refuse(
                         "service " + service.text("Spec.Name"),
                         "its task may still run on %s, which is down in Panal: start Panal there, or add --force if that server is off"
@@ -166,7 +167,8 @@ public final class MoveToDocker {
                 || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
                         .isEmpty()) {
             if (swarms.hasPassed(began, request.timeout())) {
-                throw new IOException("the tasks have not ended in time: see `panal node ls`; --force does not wait for a node that is down");
+                throw new IOException(
+                        "the tasks have not ended in time: see `panal node ls`; --force does not wait for a node that is down");
             }
             swarms.pause();
         }
@@ -181,7 +183,9 @@ public final class MoveToDocker {
         Set<String> active = new HashSet<>(ProgressState.activeNodes(swarms.panal()));
         if (!request.isForced()) {
             survey.panal().nodes().stream()
-                    .filter(node -> survey.docker().readyNode(Inventory.hostnameOf(node)).isPresent())
+                    .filter(node -> survey.docker()
+                            .readyNode(Inventory.hostnameOf(node))
+                            .isPresent())
                     .forEach(node -> active.add(node.text("ID")));
         }
         return tasks.stream()
@@ -221,7 +225,9 @@ public final class MoveToDocker {
         }
         Map<String, Long> awaited = services.stream()
                 .filter(next -> next.whereabouts().wasRunning())
-                .collect(Collectors.toMap(next -> next.service().name(), next -> next.whereabouts().running()));
+                .collect(Collectors.toMap(
+                        next -> next.service().name(),
+                        next -> next.whereabouts().running()));
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
             throw new IOException(Findings.section("Not all tasks run in Docker:", reasons));

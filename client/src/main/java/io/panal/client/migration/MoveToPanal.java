@@ -1,7 +1,5 @@
 package io.panal.client.migration;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.ParallelRequests;
@@ -14,8 +12,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -132,7 +132,9 @@ public final class MoveToPanal {
         Set<String> names = services.stream().map(DockerService::name).collect(Collectors.toSet());
         request.omitted().stream()
                 .filter(name -> !names.contains(name))
-                .forEach(name -> findings.refuse("--without " + name, "these stacks have no such service; they have " + String.join(", ", new TreeSet<>(names))));
+                .forEach(name -> findings.refuse(
+                        "--without " + name,
+                        "these stacks have no such service; they have " + String.join(", ", new TreeSet<>(names))));
         services.removeIf(service -> request.omitted().contains(service.name()));
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), service -> !service.isStopped(), findings);

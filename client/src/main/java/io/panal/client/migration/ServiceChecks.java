@@ -20,7 +20,10 @@ record ServiceChecks(Survey survey, Findings findings) {
     void check(ServicePlan plan, Set<String> stopping) {
         DockerService service = plan.service();
         if (survey.panal().services().containsKey(service.name())) {
-            findings.refuse(service.subject(), "Panal has a service of this name too: to keep that one, run `panal stack move --stop-only %s`; otherwise remove it".formatted(service.stack()));
+            findings.refuse(
+                    service.subject(),
+                    "Panal has a service of this name too: to keep that one, run `panal stack move --stop-only %s`; otherwise remove it"
+                            .formatted(service.stack()));
         }
         requireUpdated(service);
         Settings.ofService(plan.spec().strings("Labels"))

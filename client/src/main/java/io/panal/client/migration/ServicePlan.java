@@ -56,7 +56,8 @@ record ServicePlan(DockerService service, Whereabouts whereabouts, JsonObject sp
         Placements.constraints(spec).stream()
                 .filter(constraint -> !previous.contains(constraint))
                 .forEach(constraint -> findings.note(
-                        service.subject(), "nodes have other ids in Panal: write %s in the compose file".formatted(constraint)));
+                        service.subject(),
+                        "nodes have other ids in Panal: write %s in the compose file".formatted(constraint)));
         whereabouts.nameVolumesIn(spec);
     }
 

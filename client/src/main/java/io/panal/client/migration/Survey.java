@@ -92,7 +92,9 @@ record Survey(Inventory docker, Inventory panal, Listing volumes) {
         if (docker.readyNode(hostname).isEmpty()) {
             findings.refuse(subject, "Docker has no single ready node of this name: see `docker node ls`");
         } else if (panal.readyNode(hostname).isEmpty()) {
-            findings.refuse(subject, "it is no ready node of Panal: start Panal there, or run the line of `panal swarm invite`");
+            findings.refuse(
+                    subject,
+                    "it is no ready node of Panal: start Panal there, or run the line of `panal swarm invite`");
         } else if (volumes.withoutDocker().contains(hostname)) {
             findings.refuse(
                     subject,

@@ -1,7 +1,5 @@
 package io.panal.client.migration;
 
-import java.util.TreeSet;
-import java.util.HashSet;
 import io.panal.client.deploy.SwarmVolumes;
 import io.panal.client.json.JsonObject;
 import io.panal.client.volume.DockerVolumes;
@@ -11,9 +9,11 @@ import io.panal.client.volume.DockerVolumes.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -83,7 +83,8 @@ record Whereabouts(List<String> nodes, List<Held> volumes, long running) {
         Set<String> names = new TreeSet<>(SwarmVolumes.named(service.object().tree("Spec")));
         local.stream()
                 .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
-                .filter(found -> found.users().stream().allMatch(user -> user.service().equals(service.name())))
+                .filter(found ->
+                        found.users().stream().allMatch(user -> user.service().equals(service.name())))
                 .forEach(found -> names.add(found.name()));
         for (String name : names) {
             if (!isOfOneTask(service, name)
@@ -95,7 +96,10 @@ record Whereabouts(List<String> nodes, List<Held> volumes, long running) {
                 .map(task -> docker.hostname(task.text("NodeID")))
                 .filter(hostname -> !hostname.isEmpty())
                 .toList();
-        return new Whereabouts(nodes, volumes, service.tasks().stream().filter(TaskWaits::hasProcess).count());
+        return new Whereabouts(
+                nodes,
+                volumes,
+                service.tasks().stream().filter(TaskWaits::hasProcess).count());
     }
 
     private static boolean isOfOneTask(DockerService service, String volume) {

@@ -1,7 +1,7 @@
 package io.panal.program.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.images.registry.RegistryServer;
 import java.io.IOException;
@@ -21,7 +21,9 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
     static DockerSwarm make() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
         if (!Files.exists(Path.of(TRAEFIK, "bin/traefik"))) {
-            assumeTrue(Commands.run("sh", "-c", "command -v micromamba").isWell(), "this host lacks micromamba, which fetches Traefik");
+            assumeTrue(
+                    Commands.run("sh", "-c", "command -v micromamba").isWell(),
+                    "this host lacks micromamba, which fetches Traefik");
             Commands.run("micromamba", "create", "-qy", "-p", TRAEFIK, "-c", "conda-forge", "traefik=3")
                     .must();
         }

@@ -1,6 +1,5 @@
 package io.panal.program.cluster;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -228,7 +228,8 @@ class MigrationIT {
         });
 
         assertThat(typed).hasSizeLessThanOrEqualTo(10);
-        run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog").must();
+        run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog")
+                .must();
         assertThat(follow(3)).doesNotContain("gets no route");
         assertThat(refused("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
         for (String machine : DockerSwarm.MACHINES) {
