@@ -22,7 +22,7 @@ PORTS = 8080, 81, 443
 # Services, each with a label that has no effect, and with the option that sets it.
 WRONG_LABELS = {
     "shop_misspelt": ("io.panel.https.compress", "--label {}=true"),
-    "shop_misplaced": ("io.panal.scale.max", "--container-label {}=3"),
+    "shop_misplaced": ("io.panal.backup.to", "--container-label {}=backups"),
     "shop_unsaved": ("io.panal.backups.to", "--mount source=unsaved,target=/data,volume-label={}=backups"),
 }
 STACK = f"""
