@@ -78,7 +78,8 @@ def on_page_context(context, **_):
 
 
 def on_post_page(output, **_):
-    """The indentation of the menus is two thirds of a page's size."""
+    """The indentation of the menus is two thirds of a page's size. HTML needs no namespace for an icon, and no quotes around one class."""
+    output = re.sub(r'(<\w[^<>]* class=)"([\w-]+)"(?=[ >])', r"\1\2", output.replace('<svg xmlns="http://www.w3.org/2000/svg"', "<svg"))
     return re.sub(r"(<pre.*?</pre>)|\s*\n\s*", lambda found: found[1] or "\n", output, flags=re.S)
 
 
