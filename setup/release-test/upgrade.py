@@ -232,8 +232,8 @@ def restarting_nothing(what):
 def install_newer(server, version):
     with restarting_nothing(f"upgraded {server.name}"):
         repository.add(server)
-        # Without the option, apt-get keeps a package back that needs a further one.
-        server.sh("apt-get update && apt-get upgrade -y --with-new-pkgs")
+        # As docs/guides/upgrade.md says. `apt-get upgrade` may keep a package back that needs a further one.
+        server.sh("apt-get update && apt-get install -y --only-upgrade panal")
         # Between two releases both daemons name the same version, and only their packages differ.
         same(server.sh("dpkg-query -W -f '${Version}' panal"), run("dpkg-deb", "--field", WORK / repository.PACKAGE, "Version"), f"the package on {server.name}")
         eventually(lambda: expect(version in nodes(server if server in MANAGERS else MANAGERS[0])[server.name][2], f"{server.name} does not run {version}"), 120)
