@@ -68,6 +68,16 @@ final class StoreSink implements ContentSink {
     }
 
     @Override
+    public boolean retain(Digest digest) throws IOException {
+        ImageImport lease = enter();
+        try {
+            return lease.retain(digest.toString());
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public Optional<Digest> current(Reference name) throws IOException {
         Optional<StoredImage> stored = store.find(name.storeName());
         return stored.isEmpty()

@@ -4,9 +4,11 @@ import io.panal.containerd.content.Info;
 import io.panal.containerd.content.InfoRequest;
 import io.panal.containerd.content.UpdateRequest;
 import io.panal.containerd.diff.DiffRequest;
+import io.panal.containerd.leases.AddResourceRequest;
 import io.panal.containerd.leases.CreateRequest;
 import io.panal.containerd.leases.DeleteRequest;
 import io.panal.containerd.leases.ListRequest;
+import io.panal.containerd.leases.Resource;
 import io.panal.containerd.snapshots.CommitSnapshotRequest;
 import io.panal.containerd.types.Descriptor;
 import io.panal.containerd.types.Mount;
@@ -71,6 +73,26 @@ public final class ImageImport implements AutoCloseable {
     private static void end(Containerd containerd, String lease) throws ContainersException {
         var request = DeleteRequest.newBuilder().setId(lease).build();
         Containerd.remove(() -> containerd.leases().delete(request));
+    }
+
+    /// Protects a blob that the store already has, such as one of an image that is being removed.
+    ///
+    /// @return false if the blob is missing
+    public boolean retain(String digest) throws ContainersException {
+        // A change of the lease is a write to the disk, and most blobs are new.
+        if (store.size(digest).isEmpty()) {
+            return false;
+        }
+        addToLease("content", digest);
+        return store.size(digest).isPresent();
+    }
+
+    private void addToLease(String type, String id) throws ContainersException {
+        var request = AddResourceRequest.newBuilder()
+                .setId(lease)
+                .setResource(Resource.newBuilder().setType(type).setId(id))
+                .build();
+        var _ = Containerd.call(() -> containerd.leases().addResource(request));
     }
 
     /// Opens a blob for writing. Check [ContentWriter#isFinished] first, because the blob may already exist.
@@ -145,6 +167,8 @@ public final class ImageImport implements AutoCloseable {
             var manifest = manifest(manifestDigest);
             downloads.await(manifest.configuration().digest());
             for (var layer : LayerUnpacking.layers(manifest, configuration(manifestDigest, manifest))) {
+                // The snapshot may exist already, and must stay until the next layer has arrived.
+                addToLease("snapshots/" + Containerd.SNAPSHOTTER, layer.snapshot());
                 downloads.await(layer.blob().digest());
                 unpacking.unpack(layer);
             }

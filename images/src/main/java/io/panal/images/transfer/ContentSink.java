@@ -16,6 +16,11 @@ public interface ContentSink {
     /// Whether it has this content, complete and checked.
     boolean has(Digest digest) throws IOException;
 
+    /// As [#has]; a sink that collects garbage also keeps the content until the pull ends.
+    default boolean retain(Digest digest) throws IOException {
+        return has(digest);
+    }
+
     /// The digest to which the name refers, if the whole image is here.
     Optional<Digest> current(Reference name) throws IOException;
 

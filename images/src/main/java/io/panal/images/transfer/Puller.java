@@ -196,7 +196,7 @@ public final class Puller {
     private void copy(Descriptor part, ContentSource from) throws IOException {
         lock(part.digest());
         try {
-            if (sink.has(part.digest())) {
+            if (sink.retain(part.digest())) {
                 return;
             }
             try (ContentSink.Writer writer = sink.open(part);
@@ -322,7 +322,7 @@ public final class Puller {
         private void fetch(Descriptor part, Consumer<PullProgress> to) throws IOException {
             lock(part.digest());
             try {
-                if (sink.has(part.digest())) {
+                if (sink.retain(part.digest())) {
                     origin.arrived(part);
                     to.accept(step(part, "Already exists"));
                     return;
@@ -341,7 +341,7 @@ public final class Puller {
             Descriptor self = manifest.descriptor();
             lock(self.digest());
             try {
-                if (!sink.has(self.digest())) {
+                if (!sink.retain(self.digest())) {
                     write(manifest);
                 }
                 origin.arrived(self);

@@ -31,9 +31,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,7 +186,13 @@ class SharedImagesTest {
             List<ImageLayer> layers = builder.store.layers(push(builder, name));
             SharingCluster.Member wanting = town.join("wanting");
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
-            var origin = new WrongLastLayer(wanting.local.registry(order), layers, wanting);
+            var origin = new LateLayer(wanting.local.registry(order), layers.getLast(), bytes -> {
+                while (wanting.unpackedFiles() < layers.size() - 1) {
+                    Pauses.sleep(Duration.ofMillis(50));
+                }
+                // The time in the gzip header.
+                bytes[4] ^= 1;
+            });
 
             assertThatThrownBy(() -> wanting.local.pull(order, origin, _ -> {}))
                     .hasMessageContaining("verification failed");
@@ -194,18 +203,47 @@ class SharedImagesTest {
         }
     }
 
-    /// Holds the last layer back until the others are unpacked, and then changes the time in its gzip header.
-    private record WrongLastLayer(Origin real, List<ImageLayer> layers, SharingCluster.Member wanting)
-            implements Origin {
+    @Test
+    void aPullKeepsTheLayersThatItSharesWithAnImageThatIsRemovedMeanwhile() throws Exception {
+        try (RegistryServer registry = registry()) {
+            String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
+            SharingCluster.Member builder = town.join("builder");
+            List<ImageLayer> layers = builder.store.layers(push(builder, name));
+            Reference base = Reference.parse(name + ":base");
+            StoredImage lower = builder.build("base", 0, layers.size() - 1);
+            var _ = builder.local.push(base, lower, RegistryCredentials.anonymous(), _ -> {});
+            SharingCluster.Member wanting = town.join("wanting");
+            var _ = wanting.images.ensure(new TaskImage(base.storeName(), "", ""));
+            var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
+            var found = new CountDownLatch(layers.size() - 1);
+            var origin = new LateLayer(wanting.local.registry(order), layers.getLast(), _ -> {
+                assertThat(found.await(1, TimeUnit.MINUTES)).isTrue();
+                wanting.forgetImages();
+            });
+
+            var _ = wanting.local.pull(order, origin, line -> {
+                if (line.status().equals("Already exists")) {
+                    found.countDown();
+                }
+            });
+
+            for (ImageLayer layer : layers) {
+                assertThat(wanting.store.size(layer.digest())).isPresent();
+            }
+            assertThat(wanting.unpackedFiles()).isEqualTo(layers.size());
+            wanting.forgetImages();
+            assertThat(wanting.unpackedFiles()).isZero();
+        }
+    }
+
+    /// Holds one layer back until `meanwhile` returns, which may change its bytes.
+    private record LateLayer(Origin real, ImageLayer late, ThrowingConsumer<byte[]> meanwhile) implements Origin {
         @Override
         public InputStream blob(Descriptor blob, long offset) throws IOException {
             try (InputStream in = real.blob(blob, offset)) {
                 byte[] bytes = in.readAllBytes();
-                if (blob.digest().toString().equals(layers.getLast().digest())) {
-                    while (wanting.unpackedFiles() < layers.size() - 1) {
-                        Pauses.sleep(Duration.ofMillis(50));
-                    }
-                    bytes[4] ^= 1;
+                if (blob.digest().toString().equals(late.digest())) {
+                    meanwhile.accept(bytes);
                 }
                 return new ByteArrayInputStream(bytes);
             }
