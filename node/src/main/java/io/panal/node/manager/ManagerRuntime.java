@@ -202,7 +202,6 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     void led(long term) {
-        leadingTerm = term;
         loads = Map.of();
         traffic = Map.of();
         quarantined = Map.of();
@@ -211,6 +210,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
         Voters _ = members.observe();
         loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers()));
+        // Last, because the actor refuses a command that overtakes this event.
+        leadingTerm = term;
     }
 
     private ManagerEvent.Chance randomNumbers() {

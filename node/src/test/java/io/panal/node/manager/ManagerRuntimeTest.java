@@ -45,11 +45,14 @@ class ManagerRuntimeTest {
     private static final Id<Node> LOUD = new Id<>("loud");
 
     private final ClusterState state = new ClusterState();
-    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
+    private final SilentLog log = new SilentLog();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, log, _ -> {});
     private final Told session = new Told();
 
     /// Never commits anything.
     private static final class SilentLog implements ManagerRuntime.Log {
+        private volatile Runnable whenAsked = () -> {};
+
         @Override
         public Optional<String> shortage() {
             return Optional.empty();
@@ -60,6 +63,7 @@ class ManagerRuntimeTest {
 
         @Override
         public Optional<Consensus> member() {
+            whenAsked.run();
             return Optional.empty();
         }
     }
@@ -113,6 +117,24 @@ class ManagerRuntimeTest {
 
     private void say(Upward word) {
         runtime.received(session, Codec.BINARY.write(word));
+    }
+
+    /// `swarm init` sends its command as soon as the manager leads, and only once.
+    @Test
+    void aManagerLeadsOnlyOnceItsActorHasBeenTold() {
+        runtime.deposed();
+        Thread elected = Thread.currentThread();
+        List<Boolean> meanwhile = new ArrayList<>();
+        log.whenAsked = () -> {
+            if (Thread.currentThread().equals(elected)) {
+                meanwhile.add(runtime.isLeading());
+            }
+        };
+
+        runtime.led(2);
+
+        assertThat(meanwhile).containsOnly(false);
+        assertThat(runtime.isLeading()).isTrue();
     }
 
     @Test
