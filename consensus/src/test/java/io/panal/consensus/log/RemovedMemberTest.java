@@ -76,6 +76,16 @@ class RemovedMemberTest {
         return member.consensus.info().orElseThrow().getCurrentTerm();
     }
 
+    /// The list of members is shorter already in the joint configuration, in which the removed one still votes.
+    private static void awaitRemoval(MemberUnderTest member) throws InterruptedException {
+        Cluster.await(
+                "the news",
+                () -> member.consensus
+                        .membership()
+                        .filter(settled -> settled.members().size() == 3)
+                        .isPresent());
+    }
+
     @Test
     void itsRunningProcessDoesNotDisturbTheOthers() throws Exception {
         long term = term(a);
@@ -155,7 +165,7 @@ class RemovedMemberTest {
         assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
 
         for (MemberUnderTest member : List.of(a, b, c)) {
-            Cluster.await("the news", () -> member.consensus.members().size() == 3);
+            awaitRemoval(member);
             var calls = new Calls(removed, member);
             try {
                 calls.attack();
@@ -179,7 +189,7 @@ class RemovedMemberTest {
             assertThat(responses.next()).isInstanceOf(AppendEntriesReplyProto.class);
 
             assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
-            Cluster.await("the news", () -> b.consensus.members().size() == 3);
+            awaitRemoval(b);
             long term = term(b);
             stream.onNext(calls.entries(FAR_TERM));
 
