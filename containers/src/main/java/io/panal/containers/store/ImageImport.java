@@ -84,6 +84,7 @@ public final class ImageImport implements AutoCloseable {
             return false;
         }
         addToLease("content", digest);
+        // containerd may have collected it before the lease had it.
         return store.size(digest).isPresent();
     }
 

@@ -210,7 +210,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
         Voters _ = members.observe();
         loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers()));
-        // Last, because the actor refuses a command that overtakes this event.
+        // This comes last, because the actor refuses a command that overtakes this event.
         leadingTerm = term;
     }
 
