@@ -267,8 +267,9 @@ def update_service(asked, round):
 
 def upgrade_nodes(version):
     """Returns the snapshot that the former worker makes for a newer leader."""
-    first = leader()
-    second, third = (server for server in MANAGERS if server is not first)
+    # Managers stand for election in the order of their ids (core's Candidacy), so the last one gets the part that need not lead.
+    first, third, second = sorted(MANAGERS, key=lambda server: server.docker("info -f {{.Swarm.NodeID}}"))
+    elect([first])
     install_newer(second, version)
     elect([first])
     update_service(second, 1)
