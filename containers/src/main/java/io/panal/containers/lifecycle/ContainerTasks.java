@@ -24,7 +24,10 @@ import io.panal.containers.plan.Runtimes;
 import io.panal.containers.specification.MountTargets;
 import io.panal.containers.store.Containerd;
 import io.panal.kernel.system.CgroupShares;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.ProcessStatus;
+import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -41,6 +44,8 @@ final class ContainerTasks {
     private static final System.Logger LOG = System.getLogger(ContainerTasks.class.getName());
     private static final int DELETE_ATTEMPTS = 10;
     private static final Duration DELETE_RETRY_DELAY = Duration.ofMillis(100);
+    /// Twice the 5 s that containerd gives itself to clean up after a shim.
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -99,6 +104,10 @@ final class ContainerTasks {
         try {
             return create(container, records.options(container.plan()));
         } catch (ContainersException failed) {
+            if (failed.text().contains(container.id() + ": file exists")) {
+                removeBundle(container);
+                return create(container, records.options(container.plan()));
+            }
             if (!Crun.lacksDeepReadOnly(failed)) {
                 throw failed;
             }
@@ -141,6 +150,23 @@ final class ContainerTasks {
                     ? new ContainersException(failed.reason(), "failed to create task for container: " + failed.text())
                     : failed;
         }
+    }
+
+    /// Removes the directory of a former task. containerd 1.7 leaves it if its cleanup runs out of time, as on a
+    /// busy host, and then refuses every further task of the container.
+    private void removeBundle(TrackedContainer container) throws IOException {
+        Path root = containerd.taskRoot(container.id());
+        Path bundle = root.resolve("..").normalize();
+        // A cleanup that still runs would take the next task along.
+        Deadline deadline = Deadline.after(CLEANUP_TIMEOUT);
+        while (Files.exists(bundle) && !deadline.isOver()) {
+            LockSupport.parkNanos(DELETE_RETRY_DELAY.toNanos());
+        }
+        // This fails if a task still uses the directory.
+        delete(container, true);
+        HostMounts.unmount(root);
+        FileTrees.delete(bundle);
+        LOG.log(Level.INFO, () -> "bundle of a former task removed id=" + container.id());
     }
 
     /// The record is stored before the process runs, so that the next daemon knows of every process.

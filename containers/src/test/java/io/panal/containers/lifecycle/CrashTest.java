@@ -12,6 +12,7 @@ import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.containers.store.ContainerdProcess;
+import io.panal.kernel.system.HostMounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,23 @@ class CrashTest {
         host.startDaemon();
 
         Host.until("the layer is deleted", () -> !hasBlob(digest));
+    }
+
+    @Test
+    void aContainerStartsAlthoughContainerdHasLeftTheBundleOfAFormerTask() throws Exception {
+        var plan = Host.shell("exit 7");
+        host.containers.create(plan);
+        Path files = Files.createDirectory(host.directory.resolve("files"));
+        Path kept = Files.writeString(files.resolve("kept"), "a row");
+        Path root = Files.createDirectories(host.containerd.taskRoot(plan.id()));
+        Files.writeString(root.resolveSibling("config.json"), "{}");
+        Files.createSymbolicLink(root.resolveSibling("work"), files);
+        HostMounts.bindBelow(host.directory, "files", root);
+
+        host.containers.start(plan.id());
+
+        assertThat(host.ended(plan.id()).code()).isEqualTo(7);
+        assertThat(kept).hasContent("a row");
     }
 
     private boolean hasBlob(String digest) {
