@@ -8,6 +8,7 @@ Each round applies one or two faults, holds them, heals them and waits until the
 every manager takes a write, replicas as wanted, no orphan container, no address twice, mesh and DNS answer on every node.
 If the faults disturbed neither the leader nor a majority of the managers, the term on every manager's disk must be the same as before.
 A fault that is held for 30 s comes alone, and `panal doctor` must then name it, and blame no other node.
+If the fault only restarts daemons, doctor is asked when they are back, and must blame nobody.
 With --role-changes, each round instead sends one promotion or demotion, once, and kills the node's or the leader's daemon during it.
 At the end the clients' history is checked: no acknowledged write lost, no refused write applied, no stale read, no
 version or name used twice, the same state on all managers. The runs of a scheduled job are counted.
@@ -53,6 +54,8 @@ NAMED = {**dict.fromkeys(("power-off", "lose-power", "pause", "isolate", "deaf",
          **dict.fromkeys(("full-disk", "demote-beside-full-disk"), "is full"),
          "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "drop-large": "only large ones",
          "wrong-clock": "clock", "clone": "seems to be a clone"}
+# After these, daemons start by themselves, and doctor is right to miss them until then. On a busy host that takes more than 30 s.
+RESTARTS = ("damage", "expire", "kill-all-managers", "kill-daemon", "rotate-unlock-key")
 LONG = 30
 EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2  # Linux, include/uapi/linux/ext4.h
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
@@ -763,6 +766,9 @@ def check_machine(machine, tasks, web, names):
 
 def check_doctor(swarm, fault, suspects):
     """Asks a manager that is well, and the suspects. Only a clock and a clone may be known to the suspect alone."""
+    if fault in RESTARTS:
+        _, complaint = recover(swarm, swarm.options.timeout - LONG, [check_managers, check_nodes])
+        expect(not complaint, complaint)
     well = next((manager for manager in swarm.managers() if manager not in suspects), swarm.managers()[0])
     asked = [well, *(suspects if fault != "pause" else [])]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
@@ -771,6 +777,8 @@ def check_doctor(swarm, fault, suspects):
     say(f"    doctor: {[found['What'][:150] for found in answers[0]]}")
     told = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else answers[0]) if found["Object"]["Name"] in names]
     expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in told), f"doctor does not name it: {everything}")
+    # The machines share this host's cores, so that can be true in any round.
+    everything = [found for found in everything if "tasks wait for processor time" not in found["What"]]
     # The scheduled job has no second try, so any earlier fault may have failed its last run.
     blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]
     expect(not blamed, f"doctor blames something else: {blamed}")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first three parts take about ten minutes each; the other two run at the same time, for an hour:
+"""Tests what `./test` has no time for. The first three parts take about ten minutes each; the other two run at once, for 90 minutes:
 
   fuzz     feeds the hand-written parsers with Jazzer
   streams  sends every kind of stream over every route, with the program of this tree
