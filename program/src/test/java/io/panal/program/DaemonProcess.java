@@ -2,6 +2,7 @@ package io.panal.program;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
+import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.time.Deadline;
 import io.panal.program.cluster.Distribution;
 import java.io.ByteArrayOutputStream;
@@ -31,6 +32,16 @@ public final class DaemonProcess implements AutoCloseable {
 
     /// The shell is replaced by the daemon, so that signals reach it, even those that the tests' caller ignores.
     private static final String IN_NETWORK = "ip link set lo up; exec env --default-signal=HUP,INT,TERM \"$@\"";
+
+    /// Removes the control group of each bundle in `$0`, in either version, once its processes have ended.
+    /// `setup/clean-run` finds only those of living processes, such as a paused container's.
+    private static final String REMOVE_GROUPS = """
+            for bundle in "$0"/io.containerd.runtime.v2.task/*/*; do
+                for group in /sys/fs/cgroup/{.,*}/panal/"${bundle##*/}"; do
+                    while [ -d "$group" ] && ! rmdir "$group" && ((SECONDS < 10)); do sleep 0.05; done
+                done
+            done 2>/dev/null
+            """;
 
     private final Path place;
     private final Process process;
@@ -155,7 +166,7 @@ public final class DaemonProcess implements AutoCloseable {
         return condition.getAsBoolean();
     }
 
-    /// As [#close], and also kills the containers that still run, with their shims.
+    /// As [#close], and also kills the containers that still run, with their shims and control groups.
     public void closeWithContainers() throws IOException {
         close();
         String socket = place.resolve("run/containerd").toString();
@@ -165,6 +176,8 @@ public final class DaemonProcess implements AutoCloseable {
             shim.descendants().forEach(ProcessHandle::destroyForcibly);
             boolean _ = shim.destroyForcibly();
         }
+        Process removal = new ProcessBuilder("bash", "-c", REMOVE_GROUPS, socket).start();
+        Interrupts.runOrReturn(removal::waitFor);
     }
 
     /// Also ends its containerd, which would keep running.
