@@ -777,7 +777,7 @@ def check_doctor(swarm, fault, suspects):
     say(f"    doctor: {[found['What'][:150] for found in answers[0]]}")
     told = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else answers[0]) if found["Object"]["Name"] in names]
     expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in told), f"doctor does not name it: {everything}")
-    # The machines share this host's cores, so that can be true in any round.
+    # The machines share this host's cores, so they can lack processor time in any round.
     everything = [found for found in everything if "tasks wait for processor time" not in found["What"]]
     # The scheduled job has no second try, so any earlier fault may have failed its last run.
     blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]

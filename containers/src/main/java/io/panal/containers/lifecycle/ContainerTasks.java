@@ -162,7 +162,7 @@ final class ContainerTasks {
         while (Files.exists(bundle) && !deadline.isOver()) {
             LockSupport.parkNanos(DELETE_RETRY_DELAY.toNanos());
         }
-        // This fails if a task still uses the directory.
+        // This ends a task that containerd has created meanwhile, or fails before any file is removed.
         delete(container, true);
         HostMounts.unmount(root);
         FileTrees.delete(bundle);
