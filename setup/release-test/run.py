@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first three parts take about ten minutes each; the other two run at once, for 90 minutes:
+"""Tests what `./test` has no time for. The first three parts take about ten minutes each, the other two about an hour each:
 
   fuzz     feeds the hand-written parsers with Jazzer
   streams  sends every kind of stream over every route, with the program of this tree
@@ -20,7 +20,6 @@ import shutil
 import signal
 import socket
 import sys
-import threading
 import time
 import traceback
 
@@ -213,10 +212,11 @@ def check_servers(options, results):
     if any(outcome == "FAILED" for outcome, _ in results.values()):
         for server in checks.SERVERS:
             server.save_journal()
+    if not options.keep and not options.again:
+        each(checks.SERVERS, Server.remove)
 
 
 def check_upgrade(options, results):
-    """It runs alone: on a busy host, managers lose their elections."""
     attempt("upgrade", upgrade.upgrade, results)
     each(upgrade.SERVERS, Server.save_journal)
     if not options.keep:
@@ -235,15 +235,16 @@ def inside(options):
         repository.serve()
         if "upgrade" in options.names:
             check_upgrade(options, results)
-    beside = threading.Thread(target=lambda: "faults" in options.names and attempt("faults", lambda: faults(options.minutes), results))
-    beside.start()
-    check_servers(options, results)
-    beside.join()
+    # Each part runs alone: on a busy host, managers lose their elections.
+    if selected(options):
+        check_servers(options, results)
+    if "faults" in options.names:
+        attempt("faults", lambda: faults(options.minutes), results)
 
     machines = "no virtual machines" if options.native or not selected(options) else "KVM" if has_kvm() else "emulated processors"
     print(f"\n{time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, {machines}, {(time.monotonic() - began) / 60:.0f} minutes")
-    for name in sorted(results, key=lambda name: name == "faults"):
-        print(results[name][1].splitlines()[0][:160])
+    for _, line in results.values():
+        print(line.splitlines()[0][:160])
     passed, failed, skipped = ([outcome for outcome, _ in results.values()].count(kind) for kind in ("passed", "FAILED", "skipped"))
     print(f"{passed} passed, {failed} failed, {skipped} skipped" + (f"; the logs are in {LOGS}" if failed else ""), flush=True)
     if options.keep:

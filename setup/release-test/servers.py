@@ -110,6 +110,7 @@ class Server:
     def __init__(self, number, is_virtual):
         self.name, self.is_virtual, self.network = f"server-{number}", is_virtual, f"10.107.{number}."
         self.address, self.gateway, self.place = self.network + "2", self.network + "1", WORK / self.name
+        self.emulator = None
         self.ssh = ["ssh", "-F", "none", "-i", DEBIAN / "key", "-S", f"/run/{self.name}.ssh", "-o", "StrictHostKeyChecking=no",
                     "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=error", "-o", "BatchMode=yes", f"root@{self.address}"]
 
@@ -132,10 +133,11 @@ class Server:
         # These defences only slow an emulated processor down; it translates a program anew at each random address.
         line = (f"root=/dev/vda rw console=ttyS0 quiet mitigations=off norandmaps init_on_alloc=0 net.ifnames=0 systemd.hostname={self.name} "
                 f"ip={self.address}::{self.gateway}:255.255.255.0:{self.name}:eth0:off")
-        start(self.name, "qemu-system-x86_64", "-machine", "q35", *processor, "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
-              "-kernel", DEBIAN / "vmlinuz", "-initrd", DEBIAN / "initrd", "-append", line, "-device", "virtio-rng-pci",
-              "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe",
-              "-netdev", f"tap,id=net,ifname={self.name},script=no,downscript=no", "-device", "virtio-net-pci,netdev=net,romfile=")
+        self.emulator = start(
+            self.name, "qemu-system-x86_64", "-machine", "q35", *processor, "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
+            "-kernel", DEBIAN / "vmlinuz", "-initrd", DEBIAN / "initrd", "-append", line, "-device", "virtio-rng-pci",
+            "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe",
+            "-netdev", f"tap,id=net,ifname={self.name},script=no,downscript=no", "-device", "virtio-net-pci,netdev=net,romfile=")
 
     def connect(self):
         """One connection carries all commands, and Panal's socket for this host's client."""
@@ -165,8 +167,10 @@ class Server:
             subprocess.run([*self.ssh, "journalctl --merge -u panal -u docker"], stdin=subprocess.DEVNULL, stdout=journal, stderr=journal, timeout=60)
 
     def remove(self):
-        """Only for a server on this host's kernel."""
-        run(TREE / "setup/fresh.sh", "--rm", self.place)
+        if self.emulator:
+            self.emulator.kill()
+        elif self.place.exists():
+            run(TREE / "setup/fresh.sh", "--rm", self.place)
 
     def docker(self, line, **options):
         """Asks this server's Panal. The client runs outside, where it starts fifty times faster."""
