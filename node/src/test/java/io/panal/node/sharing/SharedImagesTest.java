@@ -2,6 +2,7 @@ package io.panal.node.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
@@ -71,7 +72,11 @@ class SharedImagesTest {
     private static void assertWhole(SharingCluster.Member member, StoredImage image, String name) throws IOException {
         StoredImage there = member.store.describe(image.digest());
         assertThat(there.names()).containsExactly(name);
-        assertThat(there.layers()).isEqualTo(image.layers());
+        assertThat(there.layers()).zipSatisfy(image.layers(), (copy, original) -> {
+            assertThat(copy.chain()).isEqualTo(original.chain());
+            // containerd counts blocks, and ext4 needs one more for a file that lies in more than four pieces.
+            assertThat(copy.sizeBytes()).isCloseTo(original.sizeBytes(), within(4096L));
+        });
         for (ImageLayer layer : member.store.layers(there)) {
             assertThat(member.store.size(layer.digest())).contains(layer.sizeBytes());
         }
