@@ -140,28 +140,17 @@ class StandbyIT {
     @Test
     @Order(1)
     void roundsGoOnAfterDaemonsAreKilledInThem() {
-        // The leader replaces the task after three missed heartbeats. On a busy host, a daemon has needed 22 seconds.
-        setHeartbeat("20s");
-        try {
-            startPgbench();
-            mark("first");
-            String task = container();
+        startPgbench();
+        mark("first");
+        String task = container();
 
-            signalAt(node("Standby.Hostname"), ".incoming/*/journal", "KILL");
-            place.awaitStandby(manager(), VOLUME);
-            signalAt(node("Hostname"), ".backups/paused", "KILL");
-            place.awaitStandby(manager(), VOLUME);
+        signalAt(node("Standby.Hostname"), ".incoming/*/journal", "KILL");
+        place.awaitStandby(manager(), VOLUME);
+        signalAt(node("Hostname"), ".backups/paused", "KILL");
+        place.awaitStandby(manager(), VOLUME);
 
-            mark("second");
-            assertThat(container()).isEqualTo(task);
-        } finally {
-            setHeartbeat("5s");
-        }
-    }
-
-    private void setHeartbeat(String period) {
-        place.docker(manager(), "swarm", "update", "--dispatcher-heartbeat", period)
-                .must();
+        mark("second");
+        assertThat(container()).isEqualTo(task);
     }
 
     @Test
