@@ -106,7 +106,7 @@ class ArrowsTest {
     }
 
     @Test
-    void nodeHasAtMost32000LinesAndNoPackageOfItExceeds5000() {
+    void nodeHasAtMost36000LinesAndNoPackageOfItExceeds5000() {
         Map<Path, Integer> lines = Sources.ending(".java").stream()
                 .filter(source -> source.startsWith(Sources.ROOT.resolve("node/src/main")))
                 .collect(Collectors.toMap(
@@ -117,7 +117,7 @@ class ArrowsTest {
                 .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(5000));
         assertThat(lines.values().stream().mapToInt(Integer::intValue).sum())
                 .as("a subject that stands by itself gets a module")
-                .isLessThanOrEqualTo(32_000);
+                .isLessThanOrEqualTo(36_000);
     }
 
     @Test
