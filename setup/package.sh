@@ -35,7 +35,7 @@ while [ $# -gt 0 ]; do
 done
 [ "$(id -u)" -eq 0 ] || fail "the class caches learn from a daemon, which only root may run: sudo ./panal package"
 . "$tree/setup/host.sh"
-panal_needs dpkg-deb:dpkg unshare:util-linux gzip:gzip tar:tar zip:zip strip:binutils
+panal_needs dpkg-deb:dpkg unshare:util-linux gzip:gzip tar:tar strip:binutils
 
 own=$(dpkg --print-architecture)
 if [ -n "$source" ]; then
@@ -115,24 +115,6 @@ cp -RL "$built/page" "$home/page"
 ln -s panal "$home/docker-machine"
 [ -z "$commit" ] || echo "$commit" >"$home/commit"
 cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$home/"
-# Natives of other systems and processors, which nobody here can load, and Netty's OpenSSL, for Java's own TLS is used.
-# Also packages that no class outside them calls.
-for jar in "$home"/lib/*.jar; do
-    zip -q -d "$jar" '*.dll' '*.jnilib' '*.dylib' '*netty_tcnative*' '*.proto' 'META-INF/maven/*' "$foreign" \
-        '*/netty/resolver/dns/*' '*/netty/handler/codec/dns/*' '*/netty/handler/codec/spdy/*' '*/netty/channel/kqueue/*' \
-        '*/netty/handler/pcap/*' '*/netty/handler/traffic/*' '*/google/protobuf/compiler/*' '*/codahale/metrics/*' \
-        >/dev/null || [ $? -eq 12 ] || fail "cannot rewrite $jar"
-done
-
-# Of Google's common messages gRPC has use for its own errors alone.
-zip -q -d "$home/lib/proto-google-common-protos.jar" 'com/google/a*' 'com/google/c*' 'com/google/g*' 'com/google/l*' 'com/google/s*' \
-    'com/google/t*' >/dev/null || fail "cannot rewrite Google's common messages"
-
-# Only Bouncy Castle's providers need its post-quantum algorithms and its adapters for ciphers, digests and key stores,
-# and Panal signs with the JDK's providers.
-zip -q -d "$home/lib/bcprov-jdk18on.jar" '*org/bouncycastle/pqc/crypto/*' '*org/bouncycastle/pqc/jcajce/*' '*org/bouncycastle/pqc/legacy/*' \
-    '*/jcajce/provider/symmetric/*' '*/jcajce/provider/digest/*' '*/jcajce/provider/keystore/*' \
-    META-INF/services/java.security.Provider >/dev/null || fail "cannot rewrite Bouncy Castle"
 
 jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
     --add-modules java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported \
@@ -145,6 +127,8 @@ rm -f "$home/runtime/lib/security/cacerts" "$home/runtime/lib/security/jssecacer
 
 mkdir "$work/natives"
 (cd "$work/natives" && for jar in "$home"/lib/*.jar; do ! grep -q -a 'native/.*\.so' "$jar" || "$jdk/bin/jar" -xf "$jar" META-INF/native; done)
+# The jars also have natives for other processors, which add no dependency.
+find "$work/natives" -name "$foreign" -delete
 libraries=$("$tree/setup/package/libraries" "$home/runtime" "$work/natives")
 glibc=${libraries#libc6 (>= }
 glibc=${glibc%%)*}

@@ -2,7 +2,6 @@
 
 A warning fails the build, because mkdocs.yml says strict.
 """
-import copy
 import json
 import logging
 import os
@@ -61,26 +60,6 @@ def on_page_markdown(markdown, page, **_):
         return f"[{text}]({os.path.relpath(place, os.path.dirname(page.file.src_path))}{mark}{anchor})"
 
     return CODE_OR_LINK.sub(relink, markdown)
-
-
-def on_page_context(context, **_):
-    """A page has the whole menu of its own tab only. That makes the site a quarter smaller."""
-    def pruned(section):
-        first = section
-        while first.children:
-            first = first.children[0]
-        short = copy.copy(section)
-        short.children = [first]
-        return short
-
-    context["nav"] = copy.copy(context["nav"])
-    context["nav"].items = [section if section.active else pruned(section) for section in context["nav"].items]
-
-
-def on_post_page(output, **_):
-    """The indentation of the menus is two thirds of a page's size. HTML needs no namespace for an icon, and no quotes around one class."""
-    output = re.sub(r'(<\w[^<>]* class=)"([\w-]+)"(?=[ >])', r"\1\2", output.replace('<svg xmlns="http://www.w3.org/2000/svg"', "<svg"))
-    return re.sub(r"(<pre.*?</pre>)|\s*\n\s*", lambda found: found[1] or "\n", output, flags=re.S)
 
 
 def on_post_build(config):

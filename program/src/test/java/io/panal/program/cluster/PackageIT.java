@@ -2,13 +2,18 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,9 +24,9 @@ import org.junit.jupiter.api.Test;
 class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /// Without containerd, which the distribution provides, and without the manual.
-    private static final long LARGEST_KB = 220_000_000 / 1024;
+    private static final long LARGEST_KB = 250_000_000 / 1024;
 
-    private static final long LARGEST_MANUAL_KB = 7_000_000 / 1024;
+    private static final long LARGEST_MANUAL_KB = 16_000_000 / 1024;
 
     private static final String FRESH = "../setup/fresh.sh";
 
@@ -50,6 +55,7 @@ class PackageIT {
         assertThat(manualKb).isLessThan(LARGEST_MANUAL_KB);
         assertThat(Long.parseLong(run("dpkg-deb", "--field", made.toString(), "Installed-Size")) - manualKb)
                 .isLessThan(LARGEST_KB);
+        assertJarsAreTheTestedOnes(folder.resolve("files/usr/lib/panal/lib"));
 
         String server = folder.resolve("server").toString();
         run(FRESH, "--boot", server, "true");
@@ -61,6 +67,30 @@ class PackageIT {
         }
         Files.copy(Path.of("src", "test", "resources", "package-trial.sh"), home.resolve("trial.sh"));
         assertThat(run(FRESH, "--boot", server, "sh", "trial.sh")).endsWith("== clean");
+    }
+
+    /// Compares the jars with the built program, which cluster tests run, and with the class path of all other tests.
+    private static void assertJarsAreTheTestedOnes(Path packaged) throws IOException {
+        run("diff", "-r", Distribution.launcher().resolveSibling("lib").toString(), packaged.toString());
+        List<Map<String, Long>> tested = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+            if (entry.endsWith(".jar")) {
+                tested.add(readClassChecksums(Path.of(entry)));
+            }
+        }
+        for (Path jar : Directories.list(packaged)) {
+            assertThat(tested.contains(readClassChecksums(jar)))
+                    .as("a tested jar has the same classes as %s", jar.getFileName())
+                    .isTrue();
+        }
+    }
+
+    private static Map<String, Long> readClassChecksums(Path jar) throws IOException {
+        try (var zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .filter(entry -> entry.getName().endsWith(".class"))
+                    .collect(Collectors.toMap(ZipEntry::getName, ZipEntry::getCrc));
+        }
     }
 
     private Path made() throws IOException {
