@@ -139,12 +139,27 @@ panal_needs() {
     panal_install $missing
 }
 
+# panal_mirror debian|debian-security: prints the address of this archive in the host's apt sources, or fails.
+panal_mirror() {
+    cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE "https?://[^ ]+/$1/?( |\$)" | head -n 1 | tr -d ' ' | grep .
+}
+
 # Prints apt's source of Debian 13, or of the suite PANAL_NEWER_SUITE, on this host's mirror.
 panal_newer_source() {
-    mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')
-    [ -n "$mirror" ] || panal_fail "there is no mirror of Debian in /etc/apt"
+    mirror=$(panal_mirror debian) || panal_fail "there is no mirror of Debian in /etc/apt"
+    case ${PANAL_NEWER_SUITE:-} in *-security) mirror=$(panal_mirror debian-security || echo "${mirror%/}-security") ;; esac
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror ${PANAL_NEWER_SUITE:-trixie} main"
 }
+
+# panal_private_apt DIR get|cache ARGUMENT...: runs apt-get or apt-cache on panal_newer_source alone, with its state in DIR.
+panal_private_apt() (
+    state=$1 program=apt-$2
+    shift 2
+    mkdir -p "$state/lists/partial" "$state/cache/archives/partial" || exit 1
+    [ -s "$state/sources.list" ] || panal_newer_source >"$state/sources.list"
+    "$program" -q -o Dir::Etc::sourcelist="$state/sources.list" -o Dir::Etc::sourceparts=/dev/null -o Dir::State::lists="$state/lists" \
+        -o Dir::State::status=/dev/null -o Dir::Cache="$state/cache" -o APT::Sandbox::User=root "$@"
+)
 
 # panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.
 # NAME:ARCHITECTURE names a package for another processor.
@@ -152,12 +167,9 @@ panal_unpack_newer() (
     dir=$1
     shift
     trap 'rm -rf "$dir/apt"' EXIT
-    mkdir -p "$dir/apt/lists/partial" "$dir/apt/cache/archives/partial" && cd "$dir/apt" || exit 1
-    panal_newer_source >sources.list
+    mkdir -p "$dir/apt" && cd "$dir/apt" || exit 1
     apt() {
-        apt-get -q -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=/dev/null -o Dir::State::lists="$dir/apt/lists" \
-            -o Dir::Cache="$dir/apt/cache" -o APT::Sandbox::User=root ${foreign:+-o "APT::Architectures::=$foreign"} "$@" >log 2>&1 ||
-            { cat log >&2; exit 1; }
+        panal_private_apt "$dir/apt" get ${foreign:+-o "APT::Architectures::=$foreign"} "$@" >log 2>&1 || { cat log >&2; exit 1; }
     }
     foreign=
     for package in "$@"; do case $package in *:*) foreign=${package#*:} ;; esac; done
