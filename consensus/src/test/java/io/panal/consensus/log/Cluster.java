@@ -7,6 +7,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.crypto.Pem;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -33,6 +34,12 @@ import java.util.function.BooleanSupplier;
 final class Cluster implements AutoCloseable {
     static final long SNAPSHOT_ENTRIES = 500;
     static final String CLUSTER = "cluster1cluster1cluster1x";
+
+    static {
+        // The daemon does the same. Without the C2 JIT compiler, the JDK's AES-GCM needs several CPU seconds for the
+        // 9 MB that a key rotation replicates.
+        boolean _ = OpenSsl.use();
+    }
 
     private final Path directory;
     private final String prefix;
