@@ -32,6 +32,7 @@ import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.KeptBlobs;
 import io.panal.containers.store.LayerFiles;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.model.Condition;
 import io.panal.images.archive.TarEntry;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.NetworkNamespace;
@@ -394,6 +395,11 @@ public final class Containers implements AutoCloseable {
     /// Whether containers get Panal's AppArmor profile by default.
     public boolean hasAppArmor() {
         return host.confines();
+    }
+
+    /// Reports containers that run unconfined on a host with AppArmor.
+    public List<Condition> findAppArmorConditions() {
+        return AppArmor.findConditions(list(), host);
     }
 
     /// Name of a container's AppArmor profile; empty if it has none.

@@ -1,12 +1,19 @@
 package io.panal.containers.specification;
 
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Cure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Panal's AppArmor profile for containers, on hosts that have AppArmor.
 ///
@@ -18,11 +25,14 @@ public final class AppArmor {
 
     private static final System.Logger LOG = System.getLogger(AppArmor.class.getName());
     private static final Path SWITCH = Path.of("/sys/module/apparmor/parameters/enabled");
+    private static final Path PARSER = Path.of("/sbin/apparmor_parser");
     private static final Path RULES_VERSION = Path.of("/etc/apparmor.d/abi/3.0");
     private static final Path LOADED = Path.of("/sys/kernel/security/apparmor/profiles");
 
     /// Static, because a kernel has one set of profiles.
     private static volatile boolean wasLoaded;
+
+    private static volatile Optional<Condition> loadFailure = Optional.empty();
 
     private AppArmor() {}
 
@@ -49,6 +59,58 @@ public final class AppArmor {
         }
     }
 
+    /// Reports that the profile could not be loaded, or else the running containers that should have it and do not.
+    ///
+    /// A host that is itself a container, such as a local machine, cannot load profiles, and reports nothing.
+    public static List<Condition> findConditions(List<Container> containers, HostFeatures host) {
+        if (!Files.exists(LOADED)) {
+            return List.of();
+        }
+        return loadFailure
+                .or(() -> findUnconfined(containers, host))
+                .map(found -> found.withSubject("apparmor"))
+                .stream()
+                .toList();
+    }
+
+    private static Optional<Condition> findUnconfined(List<Container> containers, HostFeatures host) {
+        List<String> names = containers.stream()
+                .filter(container -> RuntimeSpecification.appArmor(
+                                container.plan().host(), host)
+                        .equals(Optional.of(PROFILE)))
+                .filter(container ->
+                        container.state() instanceof ContainerState.Running running && isUnconfined(running))
+                .map(container -> container.plan().name())
+                .toList();
+        return names.stream()
+                .findFirst()
+                .map(first -> Condition.warning(
+                        Kind.RUNTIME,
+                        "AppArmor does not confine container %s%s"
+                                .formatted(first, names.size() > 1 ? " and %d more".formatted(names.size() - 1) : ""),
+                        Cure.REPLACE_UNCONFINED.text()));
+    }
+
+    private static boolean isUnconfined(ContainerState.Running running) {
+        Path attributes = Path.of("/proc", Integer.toString(running.pid()), "attr/apparmor");
+        try {
+            return Files.readString(attributes.resolve("current")).contains("unconfined") && !awaitsProfile(attributes);
+        } catch (IOException _) {
+            // The process has just ended.
+            return false;
+        }
+    }
+
+    /// Returns whether the process is still the runtime's, which gets its profile when it executes the command.
+    private static boolean awaitsProfile(Path attributes) {
+        try {
+            return Files.readString(attributes.resolve("exec")).startsWith(PROFILE);
+        } catch (IOException _) {
+            // The kernel refuses the read if no profile is pending.
+            return false;
+        }
+    }
+
     /// Loads the profile into the kernel, where it replaces that of an earlier daemon.
     ///
     /// @return whether containers can use the profile
@@ -65,14 +127,25 @@ public final class AppArmor {
             var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() == 0) {
                 wasLoaded = Files.isReadable(LOADED);
+                loadFailure = Optional.empty();
                 return true;
             }
             LOG.log(Level.WARNING, "containers run without an AppArmor profile: apparmor_parser refused it: " + said);
+            loadFailure = Optional.of(Condition.warning(
+                    Kind.RUNTIME,
+                    "containers run unconfined, because apparmor_parser failed: " + said,
+                    Cure.REPAIR_APPARMOR.text()));
         } catch (IOException missing) {
             LOG.log(
                     Level.WARNING,
                     () -> "containers run without an AppArmor profile: apt-get install apparmor; reason="
                             + missing.getMessage());
+            String cause = "containers run unconfined, because apparmor_parser did not start: " + missing.getMessage();
+            // An administrator may have left the package out on purpose.
+            loadFailure = Optional.of(
+                    Files.exists(PARSER)
+                            ? Condition.warning(Kind.RUNTIME, cause, Cure.REPAIR_APPARMOR.text())
+                            : Condition.note(Kind.RUNTIME, cause, Cure.REPAIR_APPARMOR.text()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

@@ -44,6 +44,10 @@ public record Condition(Kind kind, String subject, Severity severity, Instant si
         ///
         /// Or the [receiver of a log driver](services.md#log-drivers) has taken no line for 20 seconds, or
         /// has missed lines in the last ten minutes. Start it, or correct its address.
+        ///
+        /// Or containers run unconfined although the kernel has AppArmor, because `apparmor_parser` has failed.
+        /// If it is not installed, that is only a note. Repair it and restart the daemon; the problem then
+        /// names the containers that you must create again.
         RUNTIME,
         /// Less than 5 % of the space or of the inodes of the data root are free, or its disk is read-only.
         /// New tasks avoid the node below 64 MiB or 100 inodes. A manager with a full disk cannot vote.

@@ -15,6 +15,8 @@ public enum Cure {
     END_SHIM("end its shim on that node"),
     SHIM_KILLED("none is needed: the daemon has killed the shim"),
     UNPAUSE("unless a backup is copying its volume, run on that node: `docker unpause %s`"),
+    REPAIR_APPARMOR("on that node, install or repair the package apparmor, then run `systemctl restart panal`"),
+    REPLACE_UNCONFINED("create these containers again; `docker service update --force <service>` replaces tasks"),
     COUNT_MEMORY("add cgroup_enable=memory to its command line"),
     COUNT_PROCESSES("use a kernel with the controller pids"),
     ADD_MEMORY("add memory or nodes"),

@@ -54,6 +54,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                                 runtime.look(),
                                 paused(pauses).toList(),
                                 containers.fences().conditions(),
+                                containers.findAppArmorConditions(),
                                 containers.forwarders().conditions())
                         .flatMap(List::stream)
                         .toList());
