@@ -1,7 +1,6 @@
 package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Stacks with files that the real sops has encrypted. `micromamba` installs it, because Debian lacks it.
+/// Stacks with files that the real sops has encrypted. `setup/test-program` installs it, because Debian lacks it.
 class SopsTest {
     private static final Path PROGRAMS = Path.of("target/sops/bin").toAbsolutePath();
     private static final String SECRET = "{services: {web: {image: web, secrets: [key]}}, secrets: {key: {file: key}}}";
@@ -38,15 +37,7 @@ class SopsTest {
 
     @BeforeAll
     static void install() throws Exception {
-        if (!Files.exists(PROGRAMS.resolve("sops"))) {
-            assumeTrue(
-                    new ProcessBuilder("sh", "-c", "command -v micromamba")
-                                    .start()
-                                    .waitFor()
-                            == 0,
-                    "this host lacks micromamba, which fetches sops");
-            run("micromamba create -qy -p %s -c conda-forge go-sops=3.13.1 age".formatted(PROGRAMS.getParent()));
-        }
+        run("../setup/test-program sops target/sops");
     }
 
     private static String run(String command) throws Exception {

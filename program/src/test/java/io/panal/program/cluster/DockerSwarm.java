@@ -1,7 +1,6 @@
 package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.images.registry.RegistryServer;
 import java.io.IOException;
@@ -20,13 +19,7 @@ record DockerSwarm(Place place, ImageRegistry registry, String password) impleme
 
     static DockerSwarm make() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
-        if (!Files.exists(Path.of(TRAEFIK, "bin/traefik"))) {
-            assumeTrue(
-                    Commands.run("sh", "-c", "command -v micromamba").isWell(),
-                    "this host lacks micromamba, which fetches Traefik");
-            Commands.run("micromamba", "create", "-qy", "-p", TRAEFIK, "-c", "conda-forge", "traefik=3")
-                    .must();
-        }
+        Commands.run("../setup/test-program", "traefik", TRAEFIK).must();
         Place place = Place.make();
         place.create(MACHINES.toArray(String[]::new));
         MACHINES.forEach(machine -> docker.start(place, machine, "--insecure-registry", place.cidr()));
