@@ -182,7 +182,7 @@ final class Lifecycle {
     private void adopt(TrackedContainer container) throws IOException {
         if (!container.output.isOpen()) {
             tasks.openStreams(container);
-            mountVolumes(container);
+            volumes.retainAll(container.plan());
             LOG.log(Level.INFO, () -> "container adopted id=" + container.id());
         }
     }

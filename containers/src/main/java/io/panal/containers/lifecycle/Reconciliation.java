@@ -71,9 +71,9 @@ final class Reconciliation implements ContainerdEvents.Heard {
     /// Must precede all checks: a container that has ended meanwhile would unmount a volume that others use.
     private static void keepMounted(TrackedContainer container, VolumeMounts volumes) {
         try {
-            volumes.takeAll(container.plan());
+            volumes.retainAll(container.plan());
         } catch (IOException failed) {
-            LOG.log(Level.WARNING, () -> "cannot mount volumes id=%s reason=%s".formatted(container.id(), failed));
+            LOG.log(Level.WARNING, () -> "cannot retain mounts id=%s reason=%s".formatted(container.id(), failed));
         }
     }
 

@@ -65,6 +65,16 @@ public record KnownMounts(Volumes volumes) {
                 .toList();
     }
 
+    /// Returns whether one of these volumes has driver options, so that mounting it may wait for a server.
+    public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
+        for (ContainerSpec.Mount mount : mounts) {
+            if (!options(mount).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// A volume that exists keeps its own, whatever the mount says.
     private Map<String, String> options(ContainerSpec.Mount mount) throws IOException {
         Optional<Volumes.Volume> existing =

@@ -37,6 +37,15 @@ record VolumeDevice(String type, String source, List<String> options) {
         }
     }
 
+    /// Unmounts the file system. It waits until a disk is flushed, but never for a server.
+    void unmount(Path target) throws IOException {
+        if (source.startsWith("/dev/")) {
+            HostMounts.unmount(target);
+        } else {
+            HostMounts.detach(target);
+        }
+    }
+
     /// Replaces names of servers by their addresses, because the kernel cannot resolve names.
     private List<String> resolved() throws IOException {
         if (!type.startsWith("nfs") && !type.equals("cifs")) {

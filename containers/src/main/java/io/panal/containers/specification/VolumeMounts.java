@@ -9,7 +9,6 @@ import io.panal.containers.store.LayerFiles;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.system.NetworkNamespace;
-import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -33,8 +32,7 @@ public final class VolumeMounts {
 
     private final ContainersSettings settings;
     private final ImageMounts images;
-    /// By the volumes' directories. Each volume has its own lock, so that a server that does not respond delays no
-    /// other volume.
+    /// Holds the users by the volumes' directories. No thread waits for a server while it has the lock of a [Use].
     private final Map<Path, Use> uses = new ConcurrentHashMap<>();
 
     public VolumeMounts(ContainersSettings settings, LayerFiles layers) {
@@ -92,7 +90,18 @@ public final class VolumeMounts {
         }
     }
 
-    /// Mounts what a container needs, before it starts or when a new daemon adopts it.
+    /// Counts a container of a previous daemon as a user of its volumes, so that they stay mounted.
+    ///
+    /// It mounts no volume, because the daemon's start must not wait for a server. A container that still runs has
+    /// its mounts.
+    public void retainAll(ContainerPlan plan) throws IOException {
+        for (MountPlan.Volume volume : volumes(plan)) {
+            var _ = retain(Path.of(volume.source()), plan.id());
+        }
+        images.take(plan, plan.id());
+    }
+
+    /// Mounts what a container needs before it starts.
     ///
     /// @throws ContainersException with dockerd's message, if a volume cannot be mounted
     public void takeAll(ContainerPlan plan) throws IOException {
@@ -145,7 +154,7 @@ public final class VolumeMounts {
 
     private void leave(MountPlan.Volume volume, String id) throws IOException {
         if (!volume.part().isEmpty()) {
-            HostMounts.unmount(source(volume, settings.directory(id)));
+            HostMounts.detach(source(volume, settings.directory(id)));
         }
     }
 
@@ -175,33 +184,57 @@ public final class VolumeMounts {
         }
     }
 
+    /// Mounts a volume that has a file system of its own, unless it is mounted.
+    ///
+    /// A mount that succeeds after its timeout stays for the next attempt, or until the volume is removed.
+    ///
     /// @param data the volume's directory
     /// @param user a key for [#release]
     public void take(Path data, Object user) throws IOException {
-        var volume = Volumes.at(data).filter(Volumes.Volume::isElsewhere);
-        if (volume.isPresent()) {
+        Optional<VolumeDevice> device = retain(data, user);
+        if (device.isEmpty()) {
+            return;
+        }
+        try {
+            MountProbes.mount(data, () -> {
+                if (!HostMounts.isMounted(data)) {
+                    device.get().mount(data);
+                }
+            });
+        } catch (IOException failed) {
+            release(data, user);
+            throw failed;
+        }
+    }
+
+    /// Adds a user to a volume that has a file system of its own, and returns that file system.
+    private Optional<VolumeDevice> retain(Path data, Object user) throws IOException {
+        Optional<VolumeDevice> device = findDevice(data);
+        if (device.isPresent()) {
             Use use = uses.computeIfAbsent(data, _ -> new Use());
             synchronized (use) {
-                if (!HostMounts.isMounted(data)) {
-                    boolean _ = SingleUseThread.run(() -> {
-                        VolumeDevice.of(volume.get()).mount(data);
-                        return true;
-                    });
-                }
                 use.users.add(user);
+            }
+        }
+        return device;
+    }
+
+    /// Removes a user from a volume, and unmounts it after the last one.
+    public void release(Path data, Object user) throws IOException {
+        Optional<VolumeDevice> device = findDevice(data);
+        if (device.isPresent()) {
+            Use use = uses.computeIfAbsent(data, _ -> new Use());
+            synchronized (use) {
+                use.users.remove(user);
+                // The next user may join a mount that is about to return, and would then get the bare directory.
+                if (use.users.isEmpty() && !MountProbes.isMounting(data)) {
+                    device.get().unmount(data);
+                }
             }
         }
     }
 
-    public void release(Path data, Object user) throws IOException {
-        if (Volumes.at(data).filter(Volumes.Volume::isElsewhere).isPresent()) {
-            Use use = uses.computeIfAbsent(data, _ -> new Use());
-            synchronized (use) {
-                use.users.remove(user);
-                if (use.users.isEmpty()) {
-                    HostMounts.unmount(data);
-                }
-            }
-        }
+    private static Optional<VolumeDevice> findDevice(Path data) throws IOException {
+        return Volumes.at(data).filter(Volumes.Volume::isElsewhere).map(VolumeDevice::of);
     }
 }

@@ -12,6 +12,7 @@ import io.panal.kernel.disk.Directories;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -297,9 +298,15 @@ public final class Volumes {
         if (!isName(name) || !Files.isDirectory(folder)) {
             return;
         }
+        // A share that arrived during the removal would lose its files.
+        if (MountProbes.isMounting(folder.resolve(DATA))) {
+            throw ContainersException.conflict(
+                    "volume %s is still being mounted: try again when its server responds, or the kernel has given up"
+                            .formatted(name));
+        }
         // A daemon may have died while the volume's own file system was mounted. It must be unmounted first,
         // otherwise its files would be deleted.
-        HostMounts.unmount(folder.resolve(DATA));
+        HostMounts.detach(folder.resolve(DATA));
         // The description goes last, so that a volume whose removal failed still has it.
         Subvolumes.delete(folder.resolve(DATA));
         Subvolumes.delete(folder);

@@ -3,6 +3,7 @@ package io.panal.kernel.system;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 public final class HostMounts {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
     private static final int TARGET_FIELD = 4;
+    private static final Duration DETACH_POLL_INTERVAL = Duration.ofMillis(200);
 
     private static final long READ_ONLY = 1;
     private static final long REMOUNT = 32;
@@ -38,6 +40,25 @@ public final class HostMounts {
             Map.entry("relatime", 1L << 21),
             Map.entry("strictatime", 1L << 24));
 
+    /// Options of mount(8) that set the propagation, which the kernel changes only on an existing mount.
+    private static final Map<String, Long> PROPAGATIONS = Map.of(
+            "unbindable",
+            1L << 17,
+            "runbindable",
+            (1L << 17) | RECURSIVE,
+            "private",
+            1L << 18,
+            "rprivate",
+            (1L << 18) | RECURSIVE,
+            "slave",
+            1L << 19,
+            "rslave",
+            (1L << 19) | RECURSIVE,
+            "shared",
+            1L << 20,
+            "rshared",
+            (1L << 20) | RECURSIVE);
+
     private static final List<String> DEFAULTS = List.of(
             "defaults",
             "rw",
@@ -59,10 +80,13 @@ public final class HostMounts {
     /// @param options the options of mount(8); the file system gets those that it defines itself
     public static void mount(String type, String source, Path target, List<String> options) throws IOException {
         long bits = 0;
+        long propagation = 0;
         List<String> ofFileSystem = new ArrayList<>();
         for (String option : options) {
             if (BITS.containsKey(option)) {
                 bits |= BITS.getOrDefault(option, 0L);
+            } else if (PROPAGATIONS.containsKey(option)) {
+                propagation = PROPAGATIONS.getOrDefault(option, 0L);
             } else if (!DEFAULTS.contains(option) && !option.isEmpty()) {
                 ofFileSystem.add(option);
             }
@@ -71,6 +95,9 @@ public final class HostMounts {
         if ((bits & BIND) != 0 && (bits & ~(BIND | RECURSIVE)) != 0) {
             // A bind mount ignores other flags until it is remounted.
             SystemCalls.mount("none", target, "none", (bits | REMOUNT) & ~RECURSIVE, "");
+        }
+        if (propagation != 0) {
+            SystemCalls.mount("none", target, "none", propagation, "");
         }
     }
 
@@ -123,6 +150,10 @@ public final class HostMounts {
 
     /// Whether `target` itself is a mount point.
     public static boolean isMounted(Path target) throws IOException {
+        return countMounts(target) > 0;
+    }
+
+    private static long countMounts(Path target) throws IOException {
         // The kernel's table has blanks and backslashes as octal numbers.
         String place = target.toString()
                 .replace("\\", "\\134")
@@ -130,7 +161,22 @@ public final class HostMounts {
                 .replace("\t", "\\011")
                 .replace("\n", "\\012");
         try (Stream<String> lines = Files.lines(TABLE)) {
-            return lines.anyMatch(line -> line.split(" ", TARGET_FIELD + 2)[TARGET_FIELD].equals(place));
+            return lines.filter(line -> line.split(" ", TARGET_FIELD + 2)[TARGET_FIELD].equals(place))
+                    .count();
+        }
+    }
+
+    /// Unmounts everything at `target`, and returns as soon as it has left the mount table.
+    ///
+    /// Even a lazy umount(2) then shuts the file system down, which waits for its server without limit.
+    public static void detach(Path target) throws IOException {
+        for (long count = countMounts(target); count > 0; count = countMounts(target)) {
+            var call = BlockingCall.start("unmount", () -> SystemCalls.unmount(target));
+            boolean isDetached = false;
+            while (!isDetached) {
+                isDetached = call.awaitUninterruptibly(DETACH_POLL_INTERVAL) || countMounts(target) < count;
+            }
+            call.rethrowFailure();
         }
     }
 

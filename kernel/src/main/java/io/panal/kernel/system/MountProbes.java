@@ -1,16 +1,14 @@
 package io.panal.kernel.system;
 
-import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/// Finds out whether the file system behind a user's path answers.
+/// Finds out whether the file system behind a user's path answers, and limits the wait for a mount.
 ///
 /// A call on NFS or FUSE waits for its server without limit, and holds the carrier of a virtual thread meanwhile.
 /// So each path is asked on a platform thread, and a silent path keeps only that one, however often it is asked.
@@ -18,9 +16,8 @@ public final class MountProbes {
     /// Enough for an automatic mount, or a disk that must spin up.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Map<Path, Probe> OPEN = new ConcurrentHashMap<>();
-
-    private record Probe(Stopwatch age, CountDownLatch answered) {}
+    private static final Map<Path, BlockingCall> PROBES = new ConcurrentHashMap<>();
+    private static final Map<Path, BlockingCall> MOUNTS = new ConcurrentHashMap<>();
 
     private MountProbes() {}
 
@@ -28,33 +25,49 @@ public final class MountProbes {
     ///
     /// @throws IOException once it has been silent for 20 seconds
     public static void require(Path path) throws IOException {
-        Probe probe = OPEN.computeIfAbsent(path, MountProbes::start);
-        try {
-            if (!probe.answered().await(TIMEOUT.minus(probe.age().elapsed()).toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new IOException("the file system of %s does not answer: check its server".formatted(path));
-            }
-        } catch (InterruptedException _) {
-            throw Interrupts.failure("interrupted while waiting for " + path);
-        }
+        // The kernel may answer stat(2) from its cache, but not statfs(2).
+        runOrJoin(PROBES, path, () -> {
+            long _ = path.toFile().getTotalSpace();
+        });
     }
 
-    /// The paths that were asked at least so long ago, and have not answered; sorted.
+    /// Runs the work that mounts `target`, or waits for the work that already does so.
+    ///
+    /// @throws IOException if the work fails, or has taken 20 seconds; it then goes on, and may still succeed
+    public static void mount(Path target, BlockingCall.Work work) throws IOException {
+        runOrJoin(MOUNTS, target, work);
+    }
+
+    /// Returns whether a file system may still appear at `target`.
+    public static boolean isMounting(Path target) {
+        return MOUNTS.containsKey(target);
+    }
+
+    /// Returns the paths whose probe or mount began at least so long ago, and has not ended; sorted.
     public static List<Path> silentFor(Duration time) {
-        return OPEN.entrySet().stream()
-                .filter(open -> open.getValue().age().hasReached(time))
+        return Stream.concat(PROBES.entrySet().stream(), MOUNTS.entrySet().stream())
+                .filter(pending -> pending.getValue().age().compareTo(time) >= 0)
                 .map(Map.Entry::getKey)
+                .distinct()
                 .sorted()
                 .toList();
     }
 
-    private static Probe start(Path path) {
-        var probe = new Probe(Stopwatch.started(), new CountDownLatch(1));
-        Thread.ofPlatform().name("mount-probe").daemon().start(() -> {
-            // The kernel may answer stat(2) from its cache, but not statfs(2).
-            long _ = path.toFile().getTotalSpace();
-            OPEN.remove(path);
-            probe.answered().countDown();
-        });
-        return probe;
+    private static void runOrJoin(Map<Path, BlockingCall> pending, Path path, BlockingCall.Work work)
+            throws IOException {
+        BlockingCall call = pending.computeIfAbsent(
+                path,
+                _ -> BlockingCall.start("mount-probe", () -> {
+                    try {
+                        work.run();
+                    } finally {
+                        pending.remove(path);
+                    }
+                }));
+        if (!Interrupts.callOrFail(
+                () -> call.await(TIMEOUT.minus(call.age())), "interrupted while waiting for " + path)) {
+            throw new IOException("the file system of %s does not answer: check its server".formatted(path));
+        }
+        call.rethrowFailure();
     }
 }

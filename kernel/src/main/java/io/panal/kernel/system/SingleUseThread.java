@@ -13,6 +13,11 @@ public final class SingleUseThread {
     public static <T> T run(NetworkNamespace.Work<T> work) throws IOException {
         FutureTask<T> task = new FutureTask<>(work::run);
         awaitEnd(Thread.ofPlatform().name("single-use").daemon().start(task));
+        return resultOf(task);
+    }
+
+    /// Returns the result of a task that has ended, or throws its exception.
+    static <T> T resultOf(FutureTask<T> task) throws IOException {
         if (task.state() == FutureTask.State.SUCCESS) {
             return task.resultNow();
         }

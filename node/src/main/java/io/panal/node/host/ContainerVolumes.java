@@ -81,6 +81,11 @@ public final class ContainerVolumes {
         return new KnownMounts(volumes).admit(mounts);
     }
 
+    /// See [KnownMounts#hasDriverOptions].
+    public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
+        return new KnownMounts(volumes).hasDriverOptions(mounts);
+    }
+
     /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:
     /// options can make that a directory of the host.
     public void requireOwn(ContainerSpec.Mount mount) throws IOException {

@@ -18,6 +18,7 @@ import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Volumes;
 import io.panal.core.access.Stacks;
 import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
@@ -80,6 +81,9 @@ public final class TaskWork implements AutoCloseable {
     private final TaskDirectories here;
     private final Consumer<AgentEvent> agent;
     private final WorkLimit runtime = new WorkLimit(CONTAINERS_AT_ONCE);
+    /// Limits the tasks whose volumes must be mounted, so that a silent server holds no permit of the other tasks.
+    private final WorkLimit mounting = new WorkLimit(CONTAINERS_AT_ONCE);
+
     private final NetworkWork network;
     private final TaskHooks hooks;
     private final ContainerVolumes mounted;
@@ -298,7 +302,8 @@ public final class TaskWork implements AutoCloseable {
             }
             // Before it takes its turn, so that a silent mount delays no other task.
             boolean hasLocalData = mounted.requireMounted(mounts);
-            runtime.enter();
+            WorkLimit limit = mounted.hasDriverOptions(mounts) ? mounting : runtime;
+            limit.enter();
             try {
                 Assignment numbered = withPorts(hooked);
                 String container = create(numbered, image);
@@ -309,7 +314,7 @@ public final class TaskWork implements AutoCloseable {
                         : containers.find(container).map(Container::image).orElse("");
                 agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest, hasLocalData));
             } finally {
-                runtime.leave();
+                limit.leave();
             }
         } catch (IOException | IllegalArgumentException refused) {
             releaseResources(task);
@@ -381,11 +386,15 @@ public final class TaskWork implements AutoCloseable {
         try {
             fences().await(task);
             hooks.beforeStart(container);
-            runtime.enterFirst();
+            Optional<Container> created = containers.find(container);
+            boolean mustMount = created.isPresent()
+                    && Volumes.firstWithOptions(created.get()).isPresent();
+            WorkLimit limit = mustMount ? mounting : runtime;
+            limit.enterFirst();
             try {
                 boolean _ = containers.start(container);
             } finally {
-                runtime.leave();
+                limit.leave();
             }
             new ContainerHooks(containers).afterStart(container);
             started(task, container);

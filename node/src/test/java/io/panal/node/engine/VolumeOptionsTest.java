@@ -3,11 +3,14 @@ package io.panal.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.MountTable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests volumes with options, and parts of volumes, with the stock docker client.
 @Timeout(300)
@@ -72,6 +75,23 @@ class VolumeOptionsTest extends OnOneEngine {
         assertThat(docker("volume", "rm", "srv").code()).isZero();
         assertThat(files.resolve("a")).exists();
         assertThat(files.resolve("b")).exists();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rslave, false", "private, false", "rshared, true"})
+    void aPropagationAmongTheOptionsIsAppliedToTheMount(String propagation, boolean isShared) throws Exception {
+        make(propagation, "tmpfs", "tmpfs", "size=1m," + propagation);
+
+        assertThat(docker("run", "-d", "--name", propagation, "-v", propagation + ":/m", "busybox", "sleep", "1000")
+                        .err())
+                .isEmpty();
+
+        assertThat(MountTable.read().under(host.directory.resolve("volumes/%s/_data".formatted(propagation))))
+                .get()
+                .extracting(MountTable.Mount::type, MountTable.Mount::isShared)
+                .containsExactly("tmpfs", isShared);
+        docker("rm", "-f", propagation);
+        docker("volume", "rm", propagation);
     }
 
     @Test
