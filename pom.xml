@@ -217,6 +217,36 @@
                 </dependency>
             </dependencies>
         </profile>
+        <!-- The compiler would only say "release version 25 not supported". -->
+        <profile>
+            <id>old-jdk</id>
+            <activation>
+                <jdk>(,25)</jdk>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <version>3.6.3</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>enforce</goal>
+                                </goals>
+                                <configuration>
+                                    <rules>
+                                        <requireJavaVersion>
+                                            <version>25</version>
+                                            <message>Panal needs a JDK 25, but Maven runs on ${java.version}: set JAVA_HOME to one, or use ./test, which finds or installs it.</message>
+                                        </requireJavaVersion>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 
     <build>
