@@ -30,7 +30,7 @@ final class UnpackedFiles {
             write(files, itself.orElseThrow(), target.toAbsolutePath().toString(), keepsOwners);
             return;
         }
-        FileArchive.rehearse();
+        FileArchive.loadClasses();
         boolean _ = PrivateRoot.in(Files.createDirectories(target), List.of(), () -> {
             for (Map.Entry<String, FileSet.Placed> each : files.below(real).entrySet()) {
                 write(files, each.getValue(), each.getKey(), keepsOwners);

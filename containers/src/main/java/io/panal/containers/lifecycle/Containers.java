@@ -531,7 +531,7 @@ public final class Containers implements AutoCloseable {
     ///
     /// @param work runs on its own thread
     public <T> T files(String id, NetworkNamespace.Work<T> work) throws IOException {
-        FileArchive.rehearse();
+        FileArchive.loadClasses();
         var container = tracked.known(id);
         return volumes.during(container.view(), () -> files.of(container, work));
     }
@@ -559,7 +559,7 @@ public final class Containers implements AutoCloseable {
 
     /// As [#files], but read-only and without volumes.
     public <T> T ownFiles(String id, NetworkNamespace.Work<T> work) throws IOException {
-        FileArchive.rehearse();
+        FileArchive.loadClasses();
         return files.inLayers(tracked.known(id), work);
     }
 
@@ -571,7 +571,7 @@ public final class Containers implements AutoCloseable {
 
     /// As [#files], but read-only and for an image; without an image there are no files.
     public <T> T filesOf(Optional<StoredImage> image, NetworkNamespace.Work<T> work) throws IOException {
-        FileArchive.rehearse();
+        FileArchive.loadClasses();
         return files.of(image.map(Containers::top).orElse(""), work);
     }
 

@@ -8,13 +8,10 @@ import io.panal.images.archive.TarWriter;
 import io.panal.kernel.system.FileCapabilities;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.KernelException;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -27,35 +24,27 @@ import java.util.Optional;
 /// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
 /// is the root.
 public final class FileArchive {
-    private static final System.Logger LOG = System.getLogger(FileArchive.class.getName());
+    private static boolean areClassesLoaded;
 
     private FileArchive() {}
 
-    private static boolean isRehearsed;
-
-    /// Uses all needed classes once, because Java cannot load classes where a container's root is the root.
-    /// A second caller waits for the first.
-    public static synchronized void rehearse() throws IOException {
-        if (isRehearsed) {
-            return;
+    /// Loads the classes that archives need, because the class path is out of reach under a container's root.
+    ///
+    /// It touches no file, so neither the kernel nor a full disk can make it fail.
+    public static synchronized void loadClasses() {
+        if (!areClassesLoaded) {
+            PrivateRoot.loadClasses(List.of(
+                    FileArchive.class,
+                    ContainersException.class,
+                    FileCapabilities.class,
+                    FileHandle.class,
+                    FileNames.class,
+                    FileTrees.class,
+                    TarEntry.class,
+                    TarReader.class,
+                    TarWriter.class));
+            areClassesLoaded = true;
         }
-        Path directory = Files.createTempDirectory("panal-rehearsal-");
-        Files.createFile(directory.resolve("file"));
-        Files.createSymbolicLink(directory.resolve("link"), Path.of("file"));
-        Files.createLink(directory.resolve("twin"), directory.resolve("file"));
-        try {
-            FileCapabilities.write(bytes(directory.resolve("file")), new byte[0]);
-        } catch (KernelException invalid) {
-            LOG.log(Level.DEBUG, () -> "the kernel refused an empty attribute, as expected: " + invalid.getMessage());
-        }
-        var bytes = new ByteArrayOutputStream();
-        var tar = new TarWriter(bytes);
-        writeLinked(tar, directory, "again");
-        tar.finish();
-        var archive = new TarReader(new ByteArrayInputStream(bytes.toByteArray()));
-        unpack(archive, directory, true, Optional.of(TarEntry.Owner.ROOT));
-        FileTrees.delete(directory);
-        isRehearsed = true;
     }
 
     /// The archive entry that describes a file.

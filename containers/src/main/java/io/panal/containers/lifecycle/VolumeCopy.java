@@ -80,7 +80,7 @@ final class VolumeCopy {
                 if (isMarked) {
                     unfinished.write(new byte[0]);
                 }
-                FileArchive.rehearse();
+                FileArchive.loadClasses();
                 boolean _ = PrivateRoot.after(() -> mountBoth(layers, volume, scratch), scratch, () -> {
                     FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
                     return true;

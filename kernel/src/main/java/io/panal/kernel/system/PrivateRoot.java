@@ -36,6 +36,19 @@ public final class PrivateRoot {
 
     private PrivateRoot() {}
 
+    /// Loads and initializes classes with their nested classes, so that work under another root can use them.
+    public static void loadClasses(List<Class<?>> classes) {
+        for (Class<?> outer : classes) {
+            for (Class<?> member : outer.getNestMembers()) {
+                try {
+                    Class.forName(member.getName(), true, member.getClassLoader());
+                } catch (ClassNotFoundException impossible) {
+                    throw new IllegalStateException("a loaded class was not found: " + member, impossible);
+                }
+            }
+        }
+    }
+
     /// @param root   becomes the root
     /// @param mounts created before, in this order
     public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.Work<T> work) throws IOException {

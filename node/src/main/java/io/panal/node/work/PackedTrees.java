@@ -28,7 +28,7 @@ final class PackedTrees {
         Piece[] pieces = files.entries().stream()
                 .map(entry -> new Piece(header(entry, now), new ByteArrayInputStream(entry.content())))
                 .toArray(Piece[]::new);
-        FileArchive.rehearse();
+        FileArchive.loadClasses();
         Files.createDirectory(directory);
         return PrivateRoot.in(directory, List.of(), () -> {
             for (Piece piece : pieces) {
