@@ -4,6 +4,7 @@ import io.panal.cli.Cli;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.machine.MachineCommand;
 import io.panal.program.lab.LabCommand;
+import io.panal.program.selftest.SelfTestCommand;
 import java.util.List;
 
 /// The program `panal`.
@@ -24,6 +25,7 @@ public final class Main {
         return List.of(
                 MachineCommand.command(),
                 DaemonCommand.command(),
+                SelfTestCommand.command(),
                 LabCommand.command(),
                 PlayCommand.command(),
                 DashboardCommand.command(),

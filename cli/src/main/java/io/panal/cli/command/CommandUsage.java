@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// @param path all words, beginning with the program's name, such as `panal service ls`
 /// @param operands the rest of the usage line, such as `[OPTIONS] SERVICE`
-/// @param summary a one-line description
+/// @param summary a description, whose first line also appears in the list of commands
 /// @param aliases its other full names
 /// @param options its options, one in each line, as in the help: `-q, --quiet` or `--name string`, three blanks and
 /// a description; lines that begin with a blank continue the description

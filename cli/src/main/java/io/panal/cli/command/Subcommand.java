@@ -22,7 +22,7 @@ public sealed interface Subcommand {
 
         @Override
         public String summary() {
-            return usage.summary();
+            return usage.summary().lines().findFirst().orElse("");
         }
     }
 

@@ -133,6 +133,16 @@ final class LeaseWatcher {
         Files.move(previous, spare, StandardCopyOption.ATOMIC_MOVE);
     }
 
+    /// Moves the end of each lease to now.
+    void expireAll() throws IOException {
+        try (var files = Files.newDirectoryStream(directory, "*" + LEASE)) {
+            for (Path file : files) {
+                String end = Long.toString(now().toMillis() / MILLIS_PER_UNIT);
+                replace(file, Files.readString(file).replaceFirst("^[0-9]+", end));
+            }
+        }
+    }
+
     private void replace(Path file, String text) throws IOException {
         Path draft = Files.writeString(Files.createDirectories(directory).resolve("draft"), text);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

@@ -37,6 +37,9 @@ import java.util.function.Supplier;
 ///
 /// Without a fenced task, there is neither a thread nor a watcher.
 public final class TaskFences implements AutoCloseable {
+    /// The directory of the lease files, below the daemon's exec root.
+    static final String DIRECTORY = "fences";
+
     private static final System.Logger LOG = System.getLogger(TaskFences.class.getName());
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -74,7 +77,7 @@ public final class TaskFences implements AutoCloseable {
     public TaskFences(ContainersSettings settings, Supplier<List<Container>> containers) throws IOException {
         this.settings = settings;
         this.containers = containers;
-        this.watcher = new LeaseWatcher(settings.run().resolve("fences"));
+        this.watcher = new LeaseWatcher(settings.run().resolve(DIRECTORY));
     }
 
     /// Takes over the leases of the previous daemon, once its containers are known.

@@ -1,0 +1,87 @@
+package io.panal.program.selftest;
+
+import java.util.List;
+import java.util.Locale;
+
+/// The checks of the self-test, in the order of its report. A check comes after its prerequisites.
+enum Check {
+    DAEMON("the daemon and its containerd start"),
+    RUN("an image is imported, and a container runs"),
+    EXEC("a command runs in a container"),
+    BUILD("a Dockerfile with COPY and RUN is built"),
+    VOLUME("a new volume is filled from the image"),
+    COPY("files are copied in and out, and exported"),
+    MEMORY("the kernel kills at the memory limit"),
+    PAUSE("a container is paused and resumed"),
+    SWARM("a worker joins a manager"),
+    OVERLAY("a name leads to a task on the other node"),
+    PORT("a published port responds on both nodes"),
+    STANDBY("a volume is copied to its standby"),
+    RESTIC("a volume is backed up and restored"),
+    HAPROXY("a route serves HTTPS with its certificate"),
+    KEEPALIVED("a moving address responds"),
+    FENCE("an expired lease cuts off and kills its task");
+
+    private static final String MODULES =
+            "load the kernel's modules: modprobe -a %s; on Ubuntu, install linux-modules-extra-$(uname -r) first";
+
+    private final String description;
+
+    Check(String description) {
+        this.description = description;
+    }
+
+    /// Returns the name on the command line and in the report.
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns what has happened if the check passes.
+    String description() {
+        return description;
+    }
+
+    /// Returns the checks that must pass before this one can run.
+    List<Check> prerequisites() {
+        return switch (this) {
+            case DAEMON -> List.of();
+            case RUN, SWARM -> List.of(DAEMON);
+            case EXEC, BUILD, VOLUME, MEMORY, PAUSE -> List.of(RUN);
+            case COPY -> List.of(EXEC);
+            case OVERLAY -> List.of(EXEC, SWARM);
+            case PORT, HAPROXY -> List.of(RUN, SWARM);
+            case STANDBY, RESTIC -> List.of(VOLUME, SWARM);
+            case KEEPALIVED, FENCE -> List.of(PORT);
+        };
+    }
+
+    /// Returns whether the check is named after a program, and is skipped on a server without that program.
+    boolean needsProgram() {
+        return this == RESTIC || this == HAPROXY || this == KEEPALIVED;
+    }
+
+    /// Returns what an administrator can do if the check fails.
+    String remedy() {
+        return switch (this) {
+            case DAEMON ->
+                "run `panal doctor`, which names missing programs and kernel modules; inside a container, Panal needs all privileges";
+            case RUN ->
+                "put the data root on ext4, XFS or btrfs with free space and without noexec; `panal doctor` checks overlayfs, cgroups and runc";
+            case EXEC -> "upgrade runc and containerd, and look for denials of AppArmor or SELinux in `journalctl -k`";
+            case BUILD, VOLUME, COPY ->
+                "put the data root on ext4, XFS or btrfs with free space; if it is there already, upgrade Panal and the kernel";
+            case MEMORY -> "add cgroup_enable=memory to the kernel's command line, and reboot";
+            case PAUSE -> "boot with cgroup v2, or mount the freezer of cgroup v1";
+            case SWARM ->
+                "make sure that the clock is right, and that the disk takes writes; `panal doctor` checks both";
+            case OVERLAY -> MODULES.formatted("vxlan bridge veth nft_nat nft_numgen");
+            case PORT -> MODULES.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
+            case STANDBY -> "put the data root on ext4, XFS or btrfs, and free a tenth of that disk";
+            case RESTIC -> "install restic 0.14 or later: apt-get install --reinstall restic";
+            case HAPROXY -> "install HAProxy 2.6 or later, with Lua and OpenSSL: apt-get install --reinstall haproxy";
+            case KEEPALIVED -> "install keepalived 2.2 or later: apt-get install --reinstall keepalived";
+            case FENCE ->
+                "boot a kernel with cgroup v2 and nf_tables; until this check passes, keep fenced services and automatic failover off this server";
+        };
+    }
+}

@@ -1,0 +1,51 @@
+package io.panal.program.selftest;
+
+import io.panal.kernel.system.Interrupts;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Polls for the conditions of one check, and remembers the current one, so that a timeout can name it.
+final class CheckProgress {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final String REQUEST = "a response of the daemon";
+
+    private volatile String step = REQUEST;
+
+    /// A condition that may become true later.
+    interface Condition {
+        /// @throws IOException counts as false, and is reported if the check times out
+        boolean holds() throws IOException;
+    }
+
+    /// Waits until a condition holds, or until the check's thread is interrupted at its timeout.
+    ///
+    /// @param subject completes the sentence "timed out while waiting for ..."
+    void await(String subject, Condition condition) throws IOException {
+        step = subject;
+        while (!evaluate(subject, condition)) {
+            Interrupts.runOrFail(() -> Thread.sleep(POLL_INTERVAL), "the check has timed out");
+        }
+        step = REQUEST;
+    }
+
+    private boolean evaluate(String subject, Condition condition) {
+        try {
+            return condition.holds();
+        } catch (IOException failure) {
+            step = subject + ": " + failure.getMessage();
+            return false;
+        }
+    }
+
+    /// Returns what the check is waiting for.
+    String step() {
+        return step;
+    }
+
+    /// Fails the check unless a value is as expected.
+    static void expect(String subject, Object expected, Object actual) throws IOException {
+        if (!expected.equals(actual)) {
+            throw new IOException("%s is \"%s\", not \"%s\"".formatted(subject, actual, expected));
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.panal.program.selftest;
+
+import io.panal.core.text.Durations;
+import java.time.Duration;
+
+/// The outcome of one check.
+///
+/// @param detail what has happened, or why the check has failed or was skipped
+/// @param remedy what an administrator can do; empty unless the check has failed
+record CheckResult(Check check, Status status, Duration duration, String detail, String remedy) {
+    enum Status {
+        OK,
+        FAILED,
+        SKIPPED
+    }
+
+    static CheckResult ofSuccess(Check check, Duration duration) {
+        return new CheckResult(check, Status.OK, duration, check.description(), "");
+    }
+
+    static CheckResult ofFailure(Check check, Duration duration, String reason) {
+        return new CheckResult(check, Status.FAILED, duration, reason, check.remedy());
+    }
+
+    static CheckResult ofTimeout(Check check, Duration timeout, String step) {
+        String reason = "timed out after %s while waiting for %s".formatted(Durations.format(timeout.toNanos()), step);
+        String remedy = "on a slow or busy server, raise --timeout; otherwise " + check.remedy();
+        return new CheckResult(check, Status.FAILED, timeout, reason, remedy);
+    }
+
+    static CheckResult ofSkip(Check check, String reason) {
+        return new CheckResult(check, Status.SKIPPED, Duration.ZERO, reason, "");
+    }
+}

@@ -1,0 +1,112 @@
+package io.panal.program.selftest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import io.panal.kernel.system.Interrupts;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The checks that need only one daemon. Each method throws an [IOException] with the reason if its check fails.
+record ContainerChecks(TestNode node, CheckProgress progress) {
+    /// The container that [#checkRun] leaves running for later checks.
+    private static final String IDLE = "idle";
+
+    private static final long MEMORY_LIMIT_BYTES = 32L << 20;
+    private static final long EXIT_CODE_OF_SIGKILL = 137;
+    /// A running probe writes five times in this period.
+    private static final Duration PAUSE_LENGTH = Duration.ofMillis(250);
+
+    void checkRun() throws IOException {
+        node.upload("/images/create?fromSrc=-&repo=" + ProbeImage.NAME, ProbeImage.packRoot());
+        Path ticks = startTicking(IDLE, "bridge");
+        progress.await("the container to write to its volume", () -> Files.size(ticks) > 0);
+    }
+
+    /// Starts a container that keeps appending to a file, and returns that file's path on the server.
+    private Path startTicking(String name, String network) throws IOException {
+        var hostConfig = Map.of("NetworkMode", network, "Binds", List.of(name + ":/out"));
+        node.startContainer(name, ProbeImage.NAME, hostConfig, "tick /out/ticks");
+        return node.volumes().resolve(name).resolve("_data/ticks");
+    }
+
+    void checkExec() throws IOException {
+        expectFile(IDLE, "/data/seed");
+        CheckProgress.expect(
+                "the command's exit code", 7L, node.execute(IDLE, "exit 7").exitCode());
+    }
+
+    void checkBuild() throws IOException {
+        String dockerfile = """
+                FROM %s
+                COPY source /copied
+                RUN ["/probe", "write", "/written", "%s"]
+                """.formatted(ProbeImage.NAME, ProbeImage.CONTENT);
+        var context = Map.of("Dockerfile", dockerfile.getBytes(UTF_8), "source", ProbeImage.CONTENT.getBytes(UTF_8));
+        node.upload("/build?t=built&networkmode=none", ProbeImage.pack(context));
+        String container = node.startContainer("built", "built", Map.of(), "idle");
+        expectFile(container, "/copied");
+        expectFile(container, "/written");
+    }
+
+    void checkVolume() throws IOException {
+        node.startContainer("filled", ProbeImage.NAME, Map.of("Binds", List.of("filled:/data")), "exit 0");
+        String content = Files.readString(node.volumes().resolve("filled/_data/seed"));
+        CheckProgress.expect("the image's file in the volume", ProbeImage.CONTENT, content);
+    }
+
+    void checkCopy() throws IOException {
+        String container = "/containers/" + IDLE;
+        byte[] archive = ProbeImage.pack(Map.of("uploaded", ProbeImage.CONTENT.getBytes(UTF_8)));
+        node.send("PUT", container + "/archive?path=/", archive);
+        expectFile(IDLE, "/uploaded");
+        expectEntry(node.download(container + "/archive?path=/data"), "data/seed");
+        expectEntry(node.download(container + "/export"), "uploaded");
+    }
+
+    /// The probe allocates only three times its limit, so it does no harm where the limit does not hold.
+    void checkMemoryLimit() throws IOException {
+        var limits = Map.of("Memory", MEMORY_LIMIT_BYTES, "MemorySwap", MEMORY_LIMIT_BYTES);
+        String container = "/containers/" + node.startContainer("limited", ProbeImage.NAME, limits, "allocate 96");
+        long exitCode = node.post(container + "/wait", Map.of()).number("StatusCode");
+        CheckProgress.expect("the exit code after 96 MiB under a limit of 32", EXIT_CODE_OF_SIGKILL, exitCode);
+        progress.await(
+                "the report of the OOM kill",
+                () -> node.get(container + "/json").isTrue("State.OOMKilled"));
+    }
+
+    void checkPause() throws IOException {
+        Path ticks = startTicking("paused", "none");
+        progress.await("the container to write", () -> Files.size(ticks) > 0);
+        node.post("/containers/paused/pause", Map.of());
+        long sizeAtPause = Files.size(ticks);
+        Interrupts.runOrFail(() -> Thread.sleep(PAUSE_LENGTH), "the check has timed out");
+        CheckProgress.expect("the number of writes during the pause", 0L, Files.size(ticks) - sizeAtPause);
+        node.post("/containers/paused/unpause", Map.of());
+        progress.await("the container to write again", () -> Files.size(ticks) > sizeAtPause);
+    }
+
+    private void expectFile(String container, String path) throws IOException {
+        String content = node.execute(container, "read " + path).output();
+        CheckProgress.expect("the container's file " + path, ProbeImage.CONTENT, content);
+    }
+
+    private static void expectEntry(byte[] archive, String name) throws IOException {
+        var tar = new TarReader(new ByteArrayInputStream(archive));
+        for (Optional<TarEntry> entry = tar.next(); entry.isPresent(); entry = tar.next()) {
+            if (entry.get().name().equals(name)) {
+                String content = new String(tar.content().readAllBytes(), UTF_8);
+                CheckProgress.expect("the archive's file " + name, ProbeImage.CONTENT, content);
+                return;
+            }
+        }
+        throw new IOException("the archive lacks the file " + name);
+    }
+}

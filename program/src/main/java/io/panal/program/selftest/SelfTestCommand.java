@@ -1,0 +1,169 @@
+package io.panal.program.selftest;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.text.Durations;
+import io.panal.kernel.system.Interrupts;
+import io.panal.node.configuration.Configuration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The command `panal selftest`. Its exit code is 0 only if no check has failed and nothing is left behind.
+public final class SelfTestCommand implements Subcommand.Action {
+    private static final String SUMMARY = """
+            Prove that this server can run Panal, on a temporary swarm beside its services
+
+            It needs root, but neither a registry nor a running daemon. A check runs with its prerequisites.
+
+            Checks:
+              daemon run exec build volume copy memory pause
+              swarm overlay port standby restic haproxy keepalived fence
+
+            Examples:
+              sudo panal selftest
+              sudo panal selftest --directory /mnt/new-disk volume standby
+              sudo panal selftest --format json""";
+    private static final String OPTIONS = """
+            --directory string   Directory whose file system is tested (default: the daemon's data root)
+            --format string   "table" or "json" (default "table")
+            --timeout duration   Time limit of each check (default 30s)
+            """;
+    private static final int LOG_LINES_MAX = 8;
+    private static final int INTERRUPTED = 130;
+
+    private SelfTestCommand() {}
+
+    public static Subcommand command() {
+        return new Subcommand.Leaf(
+                CommandUsage.of("panal selftest", "[OPTIONS] [CHECK...]", SUMMARY, OPTIONS, CommandUsage.Arity.ANY),
+                new SelfTestCommand());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        Set<Check> checks = selectChecks(arguments.operands());
+        String format = arguments.text("format", "table");
+        if (!Set.of("table", "json").contains(format)) {
+            throw arguments.invalid("format", format, "it must be table or json");
+        }
+        String limit = arguments.text("timeout", "30s");
+        Duration timeout = Durations.parse(limit)
+                .filter(Duration::isPositive)
+                .orElseThrow(() -> arguments.invalid("timeout", limit, "it must be a positive duration, such as 2m"));
+        if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
+            throw CommandFailure.because(
+                    "the self-test creates namespaces, which only root may do: sudo panal selftest");
+        }
+        Path directory = chooseDirectory(arguments);
+        var report = new SelfTestReport(session.out(), format.equals("json"), directory);
+        report.printHeader();
+        Optional<TestCluster> started = startCluster(directory, checks, report);
+        if (started.isPresent()) {
+            try (TestCluster cluster = started.get()) {
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtSignal(cluster, session)));
+                runChecks(cluster, checks, timeout, report);
+            }
+        }
+        report.printSummary();
+        return report.hasPassed() ? 0 : 1;
+    }
+
+    /// Starts the nodes. If that fails, it reports the check `daemon` as failed, and returns nothing.
+    private static Optional<TestCluster> startCluster(Path directory, Set<Check> checks, SelfTestReport report) {
+        Path launcher = Path.of(Objects.requireNonNullElse(System.getenv("PANAL_HOME"), ""), "panal");
+        try {
+            return Optional.of(TestCluster.start(directory, launcher, checks.contains(Check.SWARM) ? 2 : 1));
+        } catch (IOException failure) {
+            for (Check check : checks) {
+                report.add(
+                        check == Check.DAEMON
+                                ? CheckResult.ofFailure(check, Duration.ZERO, String.valueOf(failure.getMessage()))
+                                : CheckResult.ofSkip(check, "needs the check daemon"));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static void runChecks(TestCluster cluster, Set<Check> checks, Duration timeout, SelfTestReport report)
+            throws IOException, CommandFailure {
+        var runner = new CheckRunner(cluster, checks, timeout);
+        runner.start();
+        for (Check check : checks) {
+            CheckResult result = Interrupts.callOrFail(() -> runner.await(check), "the self-test was interrupted");
+            if (cluster.isClosing()) {
+                throw CommandFailure.exiting(INTERRUPTED, "");
+            }
+            report.add(result);
+        }
+        if (!report.hasPassed()) {
+            for (TestNode node : cluster.nodes()) {
+                report.addWarnings(node.name(), node.readWarnings(LOG_LINES_MAX));
+            }
+        }
+    }
+
+    private static void closeAtSignal(TestCluster cluster, Session session) {
+        session.err().println("\nInterrupted: removing the test's nodes.");
+        try {
+            cluster.close();
+        } catch (IOException failure) {
+            session.err().println(failure.getMessage());
+        }
+    }
+
+    /// Returns the named checks with all their prerequisites, or all checks if none is named.
+    private static Set<Check> selectChecks(List<String> names) throws CommandFailure {
+        List<String> known = Stream.of(Check.values()).map(Check::label).toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw CommandFailure.because(
+                        "there is no check \"%s\"; the checks are %s".formatted(name, String.join(", ", known)));
+            }
+        }
+        Set<Check> checks = EnumSet.noneOf(Check.class);
+        for (Check check : List.of(Check.values()).reversed()) {
+            if (names.isEmpty() || names.contains(check.label()) || checks.contains(check)) {
+                checks.add(check);
+                checks.addAll(check.prerequisites());
+            }
+        }
+        return checks;
+    }
+
+    /// Returns `--directory`, or else the daemon's data root; before its first start, the nearest existing parent.
+    private static Path chooseDirectory(Arguments arguments) throws CommandFailure, IOException {
+        Path directory = arguments.has("directory") ? Path.of(arguments.text("directory")) : findDataRoot();
+        if (!Files.isDirectory(directory)) {
+            throw arguments.invalid("directory", directory.toString(), "there is no such directory");
+        }
+        Path real = directory.toRealPath();
+        if (real.startsWith("/run")
+                || real.startsWith("/etc/panal")
+                || real.toString().contains("\n")) {
+            throw arguments.invalid("directory", real.toString(), "the test's nodes cannot see it; choose another");
+        }
+        return real;
+    }
+
+    private static Path findDataRoot() throws IOException {
+        Configuration configuration = new Configuration.Asked(Map.of(), Optional.empty()).read();
+        Path directory = Path.of(configuration.text("data-root").orElse("/var/lib/panal"))
+                .toAbsolutePath();
+        while (!Files.isDirectory(directory)) {
+            directory = Objects.requireNonNull(directory.getParent());
+        }
+        return directory;
+    }
+}

@@ -1,0 +1,219 @@
+package io.panal.program.selftest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.containers.fence.LeaseExpiry;
+import io.panal.core.access.Operation;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.crypto.TrialHandshake;
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import javax.net.ssl.SSLContext;
+
+/// The checks that use both nodes. Each method throws an [IOException] with the reason if its check fails.
+///
+/// Only the manager has imported the image, so the worker's tasks also prove that nodes share images.
+record SwarmChecks(TestCluster cluster, CheckProgress progress) {
+    private static final int PUBLISHED_PORT = 8080;
+    private static final int FENCED_PORT = 8081;
+    private static final String HOST_NAME = "selftest.test";
+    private static final String SERVE = "serve " + ProbeImage.CONTENT;
+
+    void awaitDaemons() throws IOException {
+        for (TestNode node : cluster.nodes()) {
+            progress.await("the daemon to start", () -> node.hasDaemonEnded() || node.download("/_ping").length > 0);
+            if (node.hasDaemonEnded()) {
+                throw new IOException("the daemon has ended: " + String.join("; ", node.readWarnings(3)));
+            }
+        }
+    }
+
+    void checkJoin() throws IOException {
+        TestNode manager = cluster.manager();
+        manager.panal("swarm init --advertise-addr", manager.address());
+        String token = manager.panal("swarm join-token -q worker");
+        cluster.worker().panal("swarm join --token", token, manager.address());
+        for (TestNode node : cluster.nodes()) {
+            progress.await(
+                    node.name() + " to be ready",
+                    () -> manager.get("/nodes/" + node.name())
+                            .text("Status.State")
+                            .equals("ready"));
+        }
+    }
+
+    void checkOverlay() throws IOException {
+        TestNode manager = cluster.manager();
+        manager.panal("network create --driver overlay --attachable inner");
+        startService("backend", placeOn(cluster.worker()) + " --network inner", SERVE);
+        String client = manager.startContainer("client", ProbeImage.NAME, Map.of("NetworkMode", "inner"), "idle");
+        progress.await(
+                "a response across the overlay",
+                () -> validatePage(manager.execute(client, "fetch backend").output()));
+    }
+
+    void checkPublishedPort() throws IOException {
+        startService("web", placeOn(cluster.worker()) + " --publish %d:80".formatted(PUBLISHED_PORT), SERVE);
+        for (TestNode node : cluster.nodes()) {
+            awaitPage(node.address(), PUBLISHED_PORT);
+        }
+    }
+
+    /// The task keeps writing, so a round must pause it.
+    void checkStandby() throws IOException {
+        String mount = "--mount src=database,dst=/data,volume-label=io.panal.volume.standby=5s";
+        startService("database", mount, "tick /data/ticks");
+        progress.await("the standby's copy", () -> {
+            JsonObject standby =
+                    cluster.manager().get("/panal/volumes/database").tree("Standby");
+            if (!standby.has("CopiedAt")) {
+                throw new IOException("its state is " + Json.compact(standby.map()));
+            }
+            boolean isOnWorker =
+                    standby.text("Hostname").equals(cluster.worker().name());
+            return hasStandbyCopy(isOnWorker ? cluster.worker() : cluster.manager());
+        });
+    }
+
+    private static boolean hasStandbyCopy(TestNode node) throws IOException {
+        for (Path copy : Directories.list(node.volumes().resolve(".incoming"))) {
+            if (Files.exists(copy.resolve("_data/ticks"))) {
+                CheckProgress.expect(
+                        "the copied file", ProbeImage.CONTENT, Files.readString(copy.resolve("_data/seed")));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void checkBackup() throws IOException {
+        TestNode manager = cluster.manager();
+        String settings = "RESTIC_REPOSITORY=%s\nRESTIC_PASSWORD=%s\n"
+                .formatted(cluster.directory().resolve("backups"), UUID.randomUUID());
+        Path file = Files.writeString(cluster.directory().resolve("backups.env"), settings);
+        manager.panal("secret create backups", file.toString());
+        String mount = " --mount src=files,dst=/data,volume-label=io.panal.backup.to=backups";
+        startService("files", placeOn(manager) + mount, "idle");
+        String snapshot = manager.panal("volume backup -q files");
+        manager.panal("volume restore -q --as restored --node", manager.name(), "files", snapshot);
+        String content = Files.readString(manager.volumes().resolve("restored/_data/seed"));
+        CheckProgress.expect("the restored file", ProbeImage.CONTENT, content);
+    }
+
+    void checkRoute() throws IOException {
+        TestNode manager = cluster.manager();
+        startService("site", placeOn(cluster.worker()) + " --label io.panal.https=%s:80".formatted(HOST_NAME), SERVE);
+        progress.await("a page over HTTPS", () -> {
+            try (Socket plain = cluster.connect(manager.address(), 443)) {
+                var trust = TlsContexts.trusting(Pem.certificates(manager.panal("route ca")));
+                SSLContext context = TlsContexts.of(Optional.empty(), trust);
+                return validatePage(requestPage(TrialHandshake.with(context, plain, HOST_NAME)));
+            }
+        });
+    }
+
+    void checkMovingAddress() throws IOException {
+        String address = TestCluster.SUBNET + 100;
+        cluster.manager().panal("address add --detach", address);
+        awaitPage(address, PUBLISHED_PORT);
+    }
+
+    /// Kills the worker's daemon, because a fence must hold without it, and then shortens the task's lease.
+    void checkFence() throws IOException {
+        TestNode worker = cluster.worker();
+        String options = " --label io.panal.fence=true --publish %d:80".formatted(FENCED_PORT);
+        Path members = worker.cgroup(startService("fenced", placeOn(worker) + options, SERVE))
+                .resolve("cgroup.procs");
+        awaitPage(worker.address(), FENCED_PORT);
+        worker.killDaemon();
+        progress.await("the daemon to end", worker::hasDaemonEnded);
+        awaitPage(worker.address(), FENCED_PORT);
+
+        progress.await("the task to be idle", () -> Files.readAllLines(members).size() == 1);
+        Path process = Path.of("/proc", Files.readString(members).strip());
+        LeaseExpiry.expireNetwork(new NetworkNamespace(process.resolve("ns/net")));
+        progress.await("the kernel to cut the task's network", () -> !acceptsConnections(worker, FENCED_PORT));
+        if (!Files.exists(process)) {
+            throw new IOException("the task's network was not cut before its process ended");
+        }
+        LeaseExpiry.expireProcesses(worker.execRoot());
+        progress.await("the watcher to kill the task", () -> !Files.exists(process));
+    }
+
+    private static String placeOn(TestNode node) {
+        return "--constraint node.hostname==" + node.name();
+    }
+
+    /// Creates a service with one task that runs the probe, and returns the id of its running container.
+    private String startService(String name, String options, String arguments) throws IOException {
+        String create =
+                "service create --detach --no-resolve-image --name %s %s %s".formatted(name, options, ProbeImage.NAME);
+        cluster.manager().panal(create, ProbeImage.command(arguments).toArray(String[]::new));
+        progress.await("its task to start", () -> {
+            JsonObject status = readFirstTask(name).tree("Status");
+            if (!Set.of("running", "failed", "rejected").contains(status.text("State"))) {
+                throw new IOException("it is %s %s"
+                        .formatted(status.text("State"), status.text("Err"))
+                        .strip());
+            }
+            return true;
+        });
+        JsonObject status = readFirstTask(name).tree("Status");
+        if (!status.text("State").equals("running")) {
+            throw new IOException("its task has failed: " + status.text("Err"));
+        }
+        return status.text("ContainerStatus.ContainerID");
+    }
+
+    private JsonObject readFirstTask(String service) throws IOException {
+        String path =
+                RequestPath.of(Operation.TASK_LIST).filter("service", service).toString();
+        return JsonObject.list(Json.read(cluster.manager().download(path))).stream()
+                .min(Comparator.comparing(task -> Instant.parse(task.text("CreatedAt"))))
+                .orElseThrow(() -> new IOException("the service has no task"));
+    }
+
+    private void awaitPage(String address, int port) throws IOException {
+        progress.await("a page from %s:%d".formatted(address, port), () -> {
+            try (Socket socket = cluster.connect(address, port)) {
+                return validatePage(requestPage(socket));
+            }
+        });
+    }
+
+    private boolean acceptsConnections(TestNode node, int port) {
+        try (Socket socket = cluster.connect(node.address(), port)) {
+            return socket.isConnected();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static String requestPage(Socket socket) throws IOException {
+        socket.getOutputStream()
+                .write("GET / HTTP/1.0\r\nHost: %s\r\n\r\n".formatted(HOST_NAME).getBytes(UTF_8));
+        return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    /// Returns true for the probe's page, and throws with the first line of any other response.
+    private static boolean validatePage(String response) throws IOException {
+        if (!response.endsWith(ProbeImage.CONTENT)) {
+            throw new IOException(response.lines().findFirst().orElse("the response is empty"));
+        }
+        return true;
+    }
+}

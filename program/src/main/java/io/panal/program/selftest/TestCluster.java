@@ -1,0 +1,135 @@
+package io.panal.program.selftest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The self-test's nodes with their private network. The script `sandbox.sh` creates and removes them.
+final class TestCluster implements AutoCloseable {
+    /// The prefix of the nodes' addresses, as in the scripts: a range for documentation (RFC 5737).
+    static final String SUBNET = "198.51.100.";
+
+    private static final String SEARCH_PATH = Objects.requireNonNullElse(System.getenv("PATH"), "/usr/local/bin")
+            + ":/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
+    private static final int SOCKET_TIMEOUT_MILLIS = 1000;
+
+    private final Process supervisor;
+    private final Path directory;
+    private final NetworkNamespace network;
+    private final List<TestNode> nodes = new ArrayList<>();
+    private volatile boolean isClosing;
+
+    /// @param ready the words of the supervisor's line `ready PID... DIRECTORY`
+    private TestCluster(Process supervisor, List<String> ready) {
+        this.supervisor = supervisor;
+        directory = Path.of(ready.getLast());
+        network = new NetworkNamespace(Path.of("/proc", ready.get(1), "ns/net"));
+        for (String pid : ready.subList(2, ready.size() - 1)) {
+            nodes.add(new TestNode(nodes.size() + 1, Long.parseLong(pid), directory));
+        }
+    }
+
+    /// Starts the nodes, and returns before their daemons respond.
+    ///
+    /// @param parent gets a temporary directory with all data of the nodes
+    /// @param launcher the program `panal`
+    /// @throws IOException if the server refuses the directory, the namespaces or the network devices
+    static TestCluster start(Path parent, Path launcher, int nodeCount) throws IOException {
+        List<String> command = new ArrayList<>(List.of("setsid", "--wait", "unshare", "--net", "--", "sh", "-c"));
+        command.addAll(List.of(readResource("sandbox.sh"), "panal-selftest", parent.toString()));
+        command.addAll(List.of(readResource("node.sh"), launcher.toString(), Integer.toString(nodeCount)));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true).directory(new File("/"));
+        builder.environment().clear();
+        builder.environment().putAll(Map.of("PATH", SEARCH_PATH, "JAVA_HOME", System.getProperty("java.home")));
+        Process supervisor = builder.start();
+        BufferedReader output = supervisor.inputReader(UTF_8);
+        List<String> errors = new ArrayList<>();
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            if (line.startsWith("ready ")) {
+                return new TestCluster(supervisor, List.of(line.split(" ", nodeCount + 3)));
+            }
+            errors.add(line);
+        }
+        throw new IOException("could not create the test's nodes: " + String.join("; ", errors));
+    }
+
+    static String readResource(String name) throws IOException {
+        try (InputStream resource = TestCluster.class.getResourceAsStream(name)) {
+            return new String(Objects.requireNonNull(resource, name).readAllBytes(), UTF_8);
+        }
+    }
+
+    /// Finds a program on the search path that the nodes have.
+    static Optional<Path> findProgram(String name) {
+        return Stream.of(SEARCH_PATH.split(":"))
+                .map(directory -> Path.of(directory, name))
+                .filter(program -> program.isAbsolute() && Files.isExecutable(program))
+                .findFirst();
+    }
+
+    List<TestNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    TestNode manager() {
+        return nodes.getFirst();
+    }
+
+    TestNode worker() {
+        return nodes.getLast();
+    }
+
+    /// Returns the temporary directory, which has the same path on all nodes.
+    Path directory() {
+        return directory;
+    }
+
+    /// Connects as a client on the nodes' network. The caller closes the socket.
+    Socket connect(String address, int port) throws IOException {
+        Socket socket = network.enter(SocketChannel::open).socket();
+        try {
+            socket.connect(new InetSocketAddress(address, port), SOCKET_TIMEOUT_MILLIS);
+            socket.setSoTimeout(5 * SOCKET_TIMEOUT_MILLIS);
+            return socket;
+        } catch (IOException failure) {
+            socket.close();
+            throw failure;
+        }
+    }
+
+    /// Returns whether the removal has begun, after which a failed check says nothing about the server.
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    /// Removes the nodes, and waits until they are gone. Idempotent and thread-safe.
+    ///
+    /// @throws IOException if something remains
+    @Override
+    public synchronized void close() throws IOException {
+        isClosing = true;
+        supervisor.getOutputStream().close();
+        boolean hasEnded = Interrupts.callOrFail(() -> supervisor.waitFor(CLEANUP_TIMEOUT), "cleanup was interrupted");
+        if (!hasEnded || Files.exists(directory)) {
+            throw new IOException("could not remove %s; the next `panal selftest` tries again".formatted(directory));
+        }
+    }
+}

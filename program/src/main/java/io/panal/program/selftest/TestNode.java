@@ -1,0 +1,176 @@
+package io.panal.program.selftest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.cli.Cli;
+import io.panal.cli.command.Session;
+import io.panal.cli.shown.FrameReader;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.containers.fence.Freezer;
+import io.panal.kernel.system.CommandLines;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// A node of the self-test, with the requests that its checks send to the daemon.
+///
+/// @param number 1 for the manager, 2 for the worker
+/// @param pid the process that holds the node's namespaces
+/// @param clusterDirectory the temporary directory of all nodes, whose name is also that of their cgroup
+record TestNode(int number, long pid, Path clusterDirectory) {
+    /// The exit code of a command in a container, with its standard output and error.
+    record ExecResult(long exitCode, String output) {}
+
+    String name() {
+        return "node-" + number;
+    }
+
+    String address() {
+        return TestCluster.SUBNET + number;
+    }
+
+    /// Returns the daemon's `--exec-root`, as a path of the server.
+    Path execRoot() {
+        return Path.of("/proc/%d/root/run/selftest".formatted(pid));
+    }
+
+    /// Returns the directory with the node's volumes.
+    Path volumes() {
+        return clusterDirectory.resolve(name()).resolve("data/volumes");
+    }
+
+    /// Returns the directory of a container's cgroup; under cgroup v1, that of its freezer.
+    Path cgroup(String containerId) {
+        return Freezer.of("/%s/%s/%s".formatted(clusterDirectory.getFileName(), name(), containerId))
+                .directory();
+    }
+
+    boolean hasDaemonEnded() {
+        return ProcessHandle.of(pid).map(CommandLines::of).orElse("").isEmpty()
+                || Files.exists(execRoot().resolveSibling("daemon-ended"));
+    }
+
+    /// Sends SIGKILL to the daemon. Its containers keep running.
+    void killDaemon() {
+        ProcessHandle.of(pid).stream()
+                .flatMap(ProcessHandle::descendants)
+                .filter(process -> process.info().command().orElse("").endsWith("/java"))
+                .forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /// Returns the last lines of the daemon's log that are more than information.
+    List<String> readWarnings(int countMax) throws IOException {
+        List<String> lines = new String(
+                        Files.readAllBytes(clusterDirectory.resolve(name()).resolve("log")), UTF_8)
+                .lines()
+                .filter(line -> !line.matches("\\S+ info .*|Picked up .*|\\s.*|"))
+                .toList();
+        return lines.subList(Math.max(0, lines.size() - countMax), lines.size());
+    }
+
+    private String socket() {
+        return "unix://" + execRoot().resolve("docker.sock");
+    }
+
+    /// Runs a command of `panal` against this node, and returns its output.
+    ///
+    /// @param command words that are separated by blanks
+    /// @param operands further words, which may contain blanks
+    /// @throws IOException with the command's error, if its exit code is not 0
+    String panal(String command, String... operands) throws IOException {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        var streams = new Session.Streams(
+                InputStream.nullInputStream(),
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8),
+                false);
+        List<String> words = Stream.concat(Stream.of(command.split(" ")), Stream.of(operands))
+                .toList();
+        var environment = Map.of("DOCKER_HOST", socket(), "DOCKER_CONFIG", clusterDirectory.toString());
+        if (new Cli(List.of()).run(words, environment, streams) != 0) {
+            throw new IOException(err.toString(UTF_8).strip());
+        }
+        return out.toString(UTF_8).strip();
+    }
+
+    /// Sends a request to the Engine API, and returns the body of the response.
+    ///
+    /// @throws IOException with the daemon's message, if the status is an error
+    byte[] send(String method, String path, byte[] body) throws IOException {
+        try (var connection = new HttpConnection(DaemonAddress.parse(socket(), Optional.empty()))) {
+            return EngineClient.checked(connection.send(method, "/v" + EngineClient.NEWEST + path, "", body))
+                    .body()
+                    .readAllBytes();
+        }
+    }
+
+    byte[] download(String path) throws IOException {
+        return send("GET", path, new byte[0]);
+    }
+
+    JsonObject get(String path) throws IOException {
+        return JsonObject.of(Json.read(download(path)));
+    }
+
+    JsonObject post(String path, Map<String, ?> body) throws IOException {
+        byte[] response = send(
+                "POST", path, body.isEmpty() ? new byte[0] : Json.compact(body).getBytes(UTF_8));
+        return response.length == 0 ? JsonObject.empty() : JsonObject.of(Json.read(response));
+    }
+
+    /// Posts an archive to a route that responds with a stream of progress, and fails if that stream has an error.
+    void upload(String path, byte[] archive) throws IOException {
+        try (var messages = Json.sequence(new ByteArrayInputStream(send("POST", path, archive)))) {
+            for (Object message = messages.next(); message != null; message = messages.next()) {
+                if (JsonObject.of(message).has("errorDetail")) {
+                    throw new IOException(JsonObject.of(message).text("errorDetail.message"));
+                }
+            }
+        }
+    }
+
+    /// Creates and starts a container that runs the probe, and returns its id.
+    ///
+    /// @param hostConfig the API's `HostConfig`; without a `NetworkMode`, the container has no network
+    String startContainer(String name, String image, Map<String, ?> hostConfig, String arguments) throws IOException {
+        Map<String, Object> host = new TreeMap<>(hostConfig);
+        host.putIfAbsent("NetworkMode", "none");
+        var request = Map.of("Image", image, "Cmd", ProbeImage.command(arguments), "HostConfig", host);
+        String id = post("/containers/create?name=" + name, request).text("Id");
+        post("/containers/%s/start".formatted(id), Map.of());
+        return id;
+    }
+
+    /// Runs the probe in a container, and waits for its end.
+    ExecResult execute(String container, String arguments) throws IOException {
+        var request = Map.of("Cmd", ProbeImage.command(arguments), "AttachStdout", true, "AttachStderr", true);
+        String id = post("/containers/%s/exec".formatted(container), request).text("Id");
+        var frames = new ByteArrayInputStream(send("POST", "/exec/%s/start".formatted(id), "{}".getBytes(UTF_8)));
+        var output = new StringBuilder();
+        try {
+            for (var frame = FrameReader.next(frames); frame.isPresent(); frame = FrameReader.next(frames)) {
+                output.append(frame.get().line());
+            }
+        } catch (CommandFailure failure) {
+            throw new IOException(failure.text(), failure);
+        }
+        return new ExecResult(
+                get("/exec/%s/json".formatted(id)).number("ExitCode"),
+                output.toString().strip());
+    }
+}
