@@ -60,6 +60,27 @@
         </dependency>
     </dependencies>
 
+    <profiles>
+        <!-- A build without tests makes no such jar. -->
+        <profile>
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!maven.test.skip</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.panal</groupId>
+                    <artifactId>panal-kernel</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
+    </profiles>
+
     <build>
         <plugins>
             <plugin>

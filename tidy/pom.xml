@@ -68,6 +68,13 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-kernel</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.code-intelligence</groupId>
             <artifactId>jazzer</artifactId>
             <version>${jazzer.version}</version>

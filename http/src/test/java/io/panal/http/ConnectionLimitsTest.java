@@ -13,7 +13,9 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +60,9 @@ class ConnectionLimitsTest {
                 router,
                 new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(FRESH, USED, true), timeouts),
                 Map.of());
-        server.listenUnix(folder.resolve("api.sock"));
+        server.listenUnix(
+                folder.resolve("api.sock"),
+                Files.readAttributes(folder, PosixFileAttributes.class).group());
         address = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 

@@ -11,7 +11,9 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -47,7 +49,10 @@ class HttpServerTest {
     void start() throws IOException {
         socket = folder.resolve("api.sock");
         server = new HttpServer(router(), SMALL, Map.of("Api-Version", "1.52", "Ostype", "linux"));
-        server.listenUnix(socket);
+        server.listenUnix(
+                socket,
+                Files.readAttributes(socket.getParent(), PosixFileAttributes.class)
+                        .group());
     }
 
     @AfterEach

@@ -159,7 +159,7 @@ class MemoryBudgetTest {
     }
 
     private static void signal(String name) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(server.pid()))
+        assertThat(new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(name, server.pid()))
                         .start()
                         .waitFor())
                 .isZero();

@@ -3,6 +3,7 @@ package io.panal.machines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.StepProgress;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@RequiresRoot
 class CrashTest {
     @ParameterizedTest(name = "killed at: {0}")
     @ValueSource(strings = {"Creating machine...", "(node1) Starting", "Checking connection"})

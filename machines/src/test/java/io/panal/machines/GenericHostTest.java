@@ -3,6 +3,7 @@ package io.panal.machines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.EngineOptions;
 import io.panal.machines.model.MachineName;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@RequiresRoot
 class GenericHostTest {
     private static final MachineName NAME = new MachineName("server-1");
 

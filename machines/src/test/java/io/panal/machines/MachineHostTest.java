@@ -3,6 +3,7 @@ package io.panal.machines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachinePlan;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@RequiresRoot
 class MachineHostTest {
     @Test
     void memoryCoresAndDiskAreLimited() throws Exception {

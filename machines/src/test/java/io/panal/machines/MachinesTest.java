@@ -3,6 +3,7 @@ package io.panal.machines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.ReportedEngine;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@RequiresRoot
 class MachinesTest {
     @Test
     void aMachineHasNamespacesAnAddressAndADiskOfItsOwnAndLeavesNothingBehind() throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.http.SocketGroup;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ class DaemonDirectoriesTest {
     }
 
     @Test
+    @RequiresRoot
     void otherUsersLoseAccessToTheDaemonsDirectory() throws IOException {
         Path before =
                 Files.createDirectories(folder.resolve("before/volumes/web")).getParent();

@@ -2,6 +2,7 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Stacks with files that the real sops has encrypted. `setup/test-program` installs it, because Debian lacks it.
+@RequiresPrograms("curl")
 class SopsTest {
     private static final Path PROGRAMS = Path.of("target/sops/bin").toAbsolutePath();
     private static final String SECRET = "{services: {web: {image: web, secrets: [key]}}, secrets: {key: {file: key}}}";

@@ -7,6 +7,7 @@ import io.panal.core.model.Settings;
 import io.panal.core.setting.LabelPlace;
 import io.panal.core.setting.Setting;
 import io.panal.core.setting.ValueType;
+import io.panal.kernel.testing.RequiresPrograms;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The published schema, judged by python-jsonschema.
+@RequiresPrograms({"/usr/lib/python3/dist-packages/jsonschema", "/usr/lib/python3/dist-packages/yaml"})
 class LabelSchemaTest {
     private static final String VALIDATOR = """
             import json, sys, jsonschema, yaml

@@ -70,7 +70,7 @@ class StrangersFilesTest {
                         "Journal.replay",
                         "StoredSums.retain",
                         "StepImages.files",
-                        "HostMounts.isMounted",
+                        "HostMounts.countMounts",
                         "Exports.files",
                         "Git.beginning",
                         "Repositories.write",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpServer;
 import io.panal.images.outside.Outside;
+import io.panal.kernel.testing.RequiresPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@RequiresPrograms("git")
 class ProxiedSourcesTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://files.invalid/context.tar", "http://files.invalid/context.git"})

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session.Streams;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -70,6 +71,7 @@ class MachineCommandTest {
             scp a                   | Error: Improper number of arguments
             ls --filter x           | Unsupported filter syntax.
             """)
+    @RequiresRoot
     void aMistakeIsAnsweredInTheWordsOfDockerMachine(String line, String error) {
         var said = panal(line);
         assertThat(said.err()).isEqualTo(error + "\n");
@@ -100,6 +102,7 @@ class MachineCommandTest {
     }
 
     @Test
+    @RequiresRoot
     void anEmptyStorageListsNothingAndIsNotMade() {
         var missing = storage.resolve("missing");
         var said = panal("-s " + missing + " ls");

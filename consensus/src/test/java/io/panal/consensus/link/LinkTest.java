@@ -31,6 +31,7 @@ import io.panal.consensus.log.Submission;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -436,6 +437,7 @@ class LinkTest {
     }
 
     @Test
+    @RequiresRoot
     void aSilentNodesKernelStillAnswers() throws Exception {
         Agent agent = connect(worker(), List.of(first.address()));
         await("the session", () -> agent.heard.contains("connected " + first.address()));

@@ -7,6 +7,7 @@ import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Cluster.MemberUnderTest;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -105,6 +106,7 @@ class ConsensusTest {
     }
 
     @Test
+    @RequiresRoot
     void aMemberStopsBeforeItsDiskIsFullAndContinuesWhenThereIsSpace() throws Exception {
         Path disk = Files.createDirectories(directory.resolve("a"));
         host("mount", "-t", "tmpfs", "-o", "size=120m", "disk", disk.toString());

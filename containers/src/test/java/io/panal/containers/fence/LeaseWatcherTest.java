@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.panal.core.agent.NodeLeases;
 import io.panal.core.model.Id;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RequiresRoot
 class LeaseWatcherTest {
     @Test
     void aLeaseIsRenewedOnAFullFileSystem(@TempDir Path run) throws Exception {

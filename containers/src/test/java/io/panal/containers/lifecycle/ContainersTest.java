@@ -12,6 +12,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.store.ImageDocuments;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Runs containers with a real containerd and runc.
+@RequiresRoot
 class ContainersTest {
     private static Host host;
 

@@ -13,6 +13,7 @@ import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.Owner;
 import io.panal.containers.store.ContainerdProcess;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /// Kills the daemon and containerd. Containers must continue, and the next daemon must find what they did
 /// meanwhile.
+@RequiresRoot
 class CrashTest {
     private Host host;
 

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.containers.logs.LogStream;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The output of additional processes for readers that are slow.
 @Timeout(60)
+@RequiresRoot
 class ExecutionTest {
     private static Host host;
 

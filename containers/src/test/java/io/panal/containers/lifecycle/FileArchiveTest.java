@@ -8,6 +8,7 @@ import io.panal.images.archive.TarReader;
 import io.panal.images.archive.TarWriter;
 import io.panal.kernel.system.FileCapabilities;
 import io.panal.kernel.system.PrivateRoot;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RequiresRoot
 class FileArchiveTest {
     /// `setcap cap_net_raw+ep`, as the kernel stores it (linux/capability.h, revision 2).
     private static final byte[] NET_RAW = {1, 0, 0, 2, 0, 32, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};

@@ -9,6 +9,7 @@ import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// A new daemon starts, whatever the records and files of containers contain.
+@RequiresRoot
 class RecordsTest {
     private Host host;
 

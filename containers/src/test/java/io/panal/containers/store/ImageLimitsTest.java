@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containerd.types.Descriptor;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RequiresRoot
 class ImageLimitsTest {
     private static final String LARGE = "{\"comment\":\"%s\"}".formatted("x".repeat(1 << 20));
 

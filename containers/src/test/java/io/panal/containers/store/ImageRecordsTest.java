@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.containerd.images.CreateImageRequest;
 import io.panal.containerd.images.Image;
 import io.panal.containerd.types.Descriptor;
+import io.panal.kernel.testing.RequiresRoot;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RequiresRoot
 class ImageRecordsTest {
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -90,6 +91,7 @@ class TarTest {
     }
 
     @Test
+    @RequiresRoot
     void theSystemsTarReadsWhatWeWriteAndWeWhatItWrites(@TempDir Path directory) throws Exception {
         Files.write(directory.resolve("ours.tar"), written());
         Path tree = Files.createDirectory(directory.resolve("tree"));

@@ -15,6 +15,7 @@ import io.panal.images.manifest.MediaType;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
 import io.panal.images.transfer.Pusher;
+import io.panal.kernel.testing.RequiresPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -80,6 +81,7 @@ class ScopeLoginTest {
     }
 
     @Test
+    @RequiresPrograms("openssl")
     void layersAreTakenOverFromAnotherRepositoryUnderOneToken() throws Exception {
         TokenServer tokens = new TokenServer();
         open.add(tokens);
@@ -100,6 +102,7 @@ class ScopeLoginTest {
     }
 
     @Test
+    @RequiresPrograms("openssl")
     void aTokenServersTokensOpenARegistryForWhatTheyNameOnly() throws Exception {
         TokenServer tokens = new TokenServer();
         open.add(tokens);

@@ -11,6 +11,7 @@ import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@RequiresRoot
 class DebianImagesTest {
     private static final List<Path> ROOTS = new ArrayList<>();
 

@@ -13,6 +13,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.testing.RequiresPrograms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A registry with a private authority, client certificates, or a proxy before it.
+@RequiresPrograms("openssl")
 class CompanyRegistryTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 

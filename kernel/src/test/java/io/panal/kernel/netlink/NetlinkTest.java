@@ -7,6 +7,7 @@ import io.panal.kernel.netfilter.FilterChain;
 import io.panal.kernel.netfilter.FilterChains;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs against the kernel of this host, in temporary network namespaces.
+@RequiresRoot
 class NetlinkTest {
     private static final int LOOPBACK = 1;
     /// Their list needs several datagrams, so that it can change between two of them.

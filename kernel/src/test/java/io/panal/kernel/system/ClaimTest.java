@@ -2,8 +2,10 @@ package io.panal.kernel.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import org.junit.jupiter.api.Test;
 
+@RequiresRoot
 class ClaimTest {
     @Test
     void onlyOneProcessReservesANetworkNamespace() throws Exception {

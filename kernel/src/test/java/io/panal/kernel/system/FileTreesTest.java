@@ -3,6 +3,7 @@ package io.panal.kernel.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -122,6 +123,7 @@ class FileTreesTest {
     }
 
     @Test
+    @RequiresRoot
     void aDeletionDoesNotEnterAMount() throws IOException {
         Path point = Files.createDirectory(tree.resolve("point"));
         var mount = new PrivateRoot.Mount("bind", outside.toString(), point.toString(), false, "");
@@ -132,6 +134,7 @@ class FileTreesTest {
     }
 
     @Test
+    @RequiresRoot
     void aMountFollowsALinkOnlyInsideItsRoot() throws IOException {
         Files.createDirectories(Path.of(tree + outside.toString()));
         Files.createSymbolicLink(tree.resolve("link"), outside);

@@ -2,12 +2,14 @@ package io.panal.kernel.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@RequiresRoot
 class IcmpEchoTest {
     @Test
     @Timeout(30)

@@ -3,6 +3,7 @@ package io.panal.kernel.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// No thread of the process keeps a stranger's root or network.
 @Timeout(120)
+@RequiresRoot
 class PrivateRootTest {
     @TempDir
     private Path root;

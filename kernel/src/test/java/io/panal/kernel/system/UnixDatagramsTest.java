@@ -2,6 +2,7 @@ package io.panal.kernel.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresPrograms;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ class UnixDatagramsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"socket", "@panal/test"})
+    @RequiresPrograms("python3")
     void sendsToPathsAndToAbstractNames(String name) throws Exception {
         String address = name.startsWith("@")
                 ? name + ProcessHandle.current().pid()

@@ -20,9 +20,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public @interface RequiresRoot {
     /// Enables a test if this process runs as root.
     final class Condition implements ExecutionCondition {
+        static boolean isRoot() {
+            return System.getProperty("user.name").equals("root");
+        }
+
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            return System.getProperty("user.name").equals("root")
+            return isRoot()
                     ? ConditionEvaluationResult.enabled("it runs as root")
                     : ConditionEvaluationResult.disabled("it needs root: run it with sudo ./test");
         }

@@ -2,11 +2,13 @@ package io.panal.machines.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Runs each script with its own network namespace and its own `/run`.
+@RequiresRoot
 class ForwardingTest {
     private static final String SETTING = "cat /proc/sys/net/ipv4/ip_forward\n";
 

@@ -2,6 +2,7 @@ package io.panal.machines.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Runs the scripts in their own network namespace.
+@RequiresRoot
 class MachineBridgeTest {
     private static final MachineSite SITE = new MachineSite(Path.of("/unused"), List.of("true"), List.of(), Map.of());
 

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.Deviation;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A host without a swarm, with a bridge network and two containers on it, whose configuration other programs change.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RequiresRoot
 class BridgeRepairTest {
     private static final BridgeNetwork APP = new BridgeNetwork(
             "app-id",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.NetworkDefaults;
@@ -36,6 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Bridge networks of one host, on the real kernel: `app` and `side` have default options, `inner` is internal, and
 /// `apart` isolates its containers from each other.
+@RequiresRoot
 class BridgeTest {
     private static final BridgeNetwork APP = bridge("app", "10.20.0.1/24", BridgeNetwork.Traffic.DEFAULT);
     private static final BridgeNetwork SIDE = bridge("side", "10.21.0.1/24", BridgeNetwork.Traffic.DEFAULT);

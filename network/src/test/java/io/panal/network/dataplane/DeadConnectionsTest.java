@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.netfilter.Conntrack;
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.StandardSocketOptions;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Conntrack entries of a published port: a former one whose backend has disappeared, and its successor.
+@RequiresRoot
 class DeadConnectionsTest {
     private static final String GONE = "10.9.0.2";
     private static final String NEXT = "10.9.0.3";

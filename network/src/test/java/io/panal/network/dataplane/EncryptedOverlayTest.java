@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.TapDevice;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.encryption.KernelEncryption;
 import io.panal.network.encryption.OverlayKeys;
 import io.panal.network.plan.NetworkState;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// network between them. It runs with encryption by both daemons, by both kernels, and by one of each.
 @ParameterizedClass(name = "{0}")
 @EnumSource(EncryptedOverlayTest.Mode.class)
+@RequiresRoot
 class EncryptedOverlayTest {
     private static final int ENCRYPTION_PORT = 4790;
     private static final int TUNNEL_PORT = 4789;

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// An overlay with an IPv6 and two IPv4 subnets on two hosts. The service `web` has a task on each host, each in
 /// another IPv4 subnet.
+@RequiresRoot
 class FamiliesTest {
     private static final String VIP = "10.0.1.2";
     private static final String VIP6 = "fd00:1::a00:102";

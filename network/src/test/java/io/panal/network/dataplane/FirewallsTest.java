@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.dataplane.NodeListeners.Purpose;
 import io.panal.network.plan.AddressPools;
 import io.panal.network.plan.BridgeNetwork;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Firewalls of other programs on the first of two nodes; the second has the task behind port 8080.
+@RequiresRoot
 class FirewallsTest {
     private static final String DROPPING = "table inet own {"
             + " chain i { type filter hook input priority 0; policy drop; icmpv6 type >= 133 accept; };"

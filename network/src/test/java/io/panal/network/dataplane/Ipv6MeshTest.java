@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.TapDevice;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.NetworkState;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// IPv6 clients of ports that three hosts publish; the first two hosts have a task each.
+@RequiresRoot
 class Ipv6MeshTest {
     private static final int COUNT = 3;
     private static final List<Integer> TASK_HOSTS = List.of(1, 2);

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskNetwork;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// The host of a task loses power. Clients that use the task through another host only read, as with database
 /// notifications or long polling.
+@RequiresRoot
 class LostHostTest {
     private static final int PUBLISHED = 8080;
 

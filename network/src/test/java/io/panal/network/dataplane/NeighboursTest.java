@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// What tasks can do to each other. Task 21 is on the second host, the others on the first. A task's number ends
 /// its addresses.
+@RequiresRoot
 class NeighboursTest {
     /// Sends frames from a raw socket, and prints the names of those that arrive before the last, honest one.
     private static final String FRAMES = """

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskNetwork;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two hosts with overlapping subnets: the networks `red` and `blue` have the same one, and clients outside have
 /// addresses in the swarm's subnets.
+@RequiresRoot
 class OverlappingRangesTest {
     private static final List<String> COLOURS = List.of("red", "blue");
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.kernel.netlink.Links;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.ParentNetwork;
 import io.panal.network.plan.ParentNetwork.Parent;
 import io.panal.network.plan.TaskNetwork;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Macvlan and ipvlan networks, whose containers are direct neighbours of machines next to the host, on the real
 /// kernel.
+@RequiresRoot
 class ParentNetworksTest {
     private static final Links.ChildType BRIDGED = new Links.ChildType(Links.ChildType.MACVLAN, 4, 0);
     private static final ParentNetwork LAN =

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.Deviation;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Two hosts, each with a task of a published service, and a client task on the first. Other programs change their
 /// configuration.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@RequiresRoot
 class PeriodicCheckTest {
     private static final String VIP = "10.0.1.2";
     private static final List<Integer> BOTH = List.of(1, 2);

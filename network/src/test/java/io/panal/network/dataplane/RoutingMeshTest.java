@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The routing mesh of three hosts on the real kernel; the first two have a task each.
+@RequiresRoot
 class RoutingMeshTest {
     private static final int COUNT = 3;
     private static final List<Integer> TASK_HOSTS = List.of(1, 2);

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.NetworkState;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// An administrator saves the firewall with `nft list ruleset`, and loads it later. [Hosts] checks after all other
 /// tests that `nft` accepts what it lists.
+@RequiresRoot
 class SavedRulesetTest {
     private static final String VIP = "10.0.1.2";
     private static final String PREVIOUS_NODE = "192.168.66.77";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.names.DnsMessage;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The service `web` with a task on each of two hosts, and a client task on the first, in one overlay.
+@RequiresRoot
 class ServiceNamesTest {
     private static final String VIP = "10.0.1.2";
     private static final String SECOND_VIP = "10.0.1.3";

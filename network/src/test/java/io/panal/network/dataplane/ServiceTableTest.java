@@ -6,6 +6,7 @@ import io.panal.kernel.netlink.Links;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.Routes;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.ServiceBackends;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Distributes connections to services with few and many tasks, in a namespace that has all their addresses.
+@RequiresRoot
 class ServiceTableTest {
     private static final InetAddress VIRTUAL = InetAddress.ofLiteral("10.9.0.1");
     private static final int LOOPBACK = 1;

@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.NetworkState;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Conflicts of a node's addresses, ports and subnets with other programs and hosts, in a swarm of two nodes.
+@RequiresRoot
 class TakenAddressTest {
     private static final int SECONDS = 30;
 

@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two nodes that advertise their addresses in a WireGuard network, as in `docs/guides/wireguard.md`.
+@RequiresRoot
 class WireGuardTest {
     /// wireguard-go names its socket by the interface, for all namespaces.
     private static final String DEVICE = "wg" + ProcessHandle.current().pid();

@@ -10,6 +10,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.api.HostRequests;
 import io.panal.core.host.HostConfig;
 import io.panal.images.archive.TarWriter;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.node.engine.build.ClassicSteps;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.BuildRuns;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that only the command that asks for a secret sees it. The classic API cannot send secrets.
 @Timeout(120)
+@RequiresRoot
 class BuildSecretsTest {
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests current Dockerfile syntax with the stock docker client and the classic API.
 @Timeout(120)
+@RequiresRoot
 class BuildSyntaxTest {
     private static EngineHost host;
 

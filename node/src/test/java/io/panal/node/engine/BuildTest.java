@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests building images and copying containers' files with the stock docker client.
 @Timeout(120)
+@RequiresRoot
 class BuildTest {
     private static EngineHost host;
 

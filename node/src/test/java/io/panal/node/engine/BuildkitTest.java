@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests builds with the stock docker client and its buildx plugin, which speaks BuildKit's protocol.
 @Timeout(180)
+@RequiresRoot
 class BuildkitTest {
     private static EngineHost host;
     private static StockDocker docker;

@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests clients that send input before they receive the answer to their request: both arrive in one packet.
 @Timeout(120)
+@RequiresRoot
 class EarlyInputTest {
     private static final Pattern EXEC = Pattern.compile("\"Id\":\"([0-9a-f]{64})\"");
     private static final int ROUNDS = 50;

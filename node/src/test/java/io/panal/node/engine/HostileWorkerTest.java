@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.panal.consensus.link.ByteStream;
 import io.panal.core.store.View;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.node.engine.cluster.PlacedTasks;
 import io.panal.node.engine.formats.LogFrames;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A manager's clients ask about the task `web.1`, whose node answers what it likes.
 @Timeout(60)
+@RequiresRoot
 class HostileWorkerTest {
     private static final String CONTAINER = "a2".repeat(32);
     private static final String JSON = "Content-Type: application/json\r\n";

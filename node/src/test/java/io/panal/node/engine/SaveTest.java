@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.manifest.Platform;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests saving and loading images with the stock docker client.
 @Timeout(120)
+@RequiresRoot
 class SaveTest {
     private static EngineHost host;
 

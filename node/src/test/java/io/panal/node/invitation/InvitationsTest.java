@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.testing.RequiresPrograms;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the answers to invited hosts with the programs that these use.
 @Timeout(60)
+@RequiresPrograms("curl")
 class InvitationsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -20,6 +20,7 @@ import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real manager whose certificates the real cfssl signs.
+@RequiresRoot
 class ExternalCaTest {
     @TempDir
     Path directory;

@@ -3,11 +3,13 @@ package io.panal.node.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.consensus.identity.NodeRole;
+import io.panal.kernel.testing.RequiresRoot;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests managers with only IPv6 addresses.
+@RequiresRoot
 class Ipv6Test {
     @TempDir
     private Path directory;

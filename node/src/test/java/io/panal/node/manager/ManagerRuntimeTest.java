@@ -21,6 +21,7 @@ import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.NodeOptions;
 import java.io.IOException;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests which messages a leader accepts from a node that an attacker controls.
+@RequiresRoot
 class ManagerRuntimeTest {
     private static final Id<Node> LOUD = new Id<>("loud");
 

@@ -11,6 +11,7 @@ import io.panal.consensus.log.Member;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.manager.RawCalls.Said;
 import java.io.ByteArrayInputStream;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the managers' port against an attacker who knows its code but is not, or is no longer, in the swarm.
 @Timeout(180)
+@RequiresRoot
 class ManagersPortTest {
     private static final long LATER_GENERATION = 99;
 

@@ -7,6 +7,7 @@ import io.panal.consensus.identity.NodeRole;
 import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.testing.RequiresRoot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real managers of a swarm that begins with a root from OpenSSL.
+@RequiresRoot
 class OwnAuthorityTest {
     @TempDir
     Path directory;

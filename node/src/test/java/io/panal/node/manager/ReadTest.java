@@ -2,6 +2,7 @@ package io.panal.node.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that reads return everything acknowledged before them, or fail.
+@RequiresRoot
 class ReadTest {
     @TempDir
     private Path directory;

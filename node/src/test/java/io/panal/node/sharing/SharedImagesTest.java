@@ -17,6 +17,7 @@ import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.transfer.Origin;
 import io.panal.images.transfer.Puller;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@RequiresRoot
 class SharedImagesTest {
     /// No node answers at this address.
     private static final String NAME = "127.0.0.1:1/app";

@@ -16,6 +16,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.Reference;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.node.host.EventFeed;
 import io.panal.node.registry.ImageCollector;
 import io.panal.node.registry.SwarmRegistry;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests the swarm's own registry with three nodes.
 @Timeout(120)
+@RequiresRoot
 class SwarmRegistryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Optional<Id<Node>> KEEPER = Optional.of(new Id<>("keeper"));

@@ -13,6 +13,7 @@ import io.panal.core.codec.PackedFiles.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,6 +65,7 @@ class TaskFilesTest {
     }
 
     @Test
+    @RequiresRoot
     void eachReferenceToASecretHasItsOwnNameOwnerAndMode() throws IOException {
         List<String> found = new ArrayList<>();
         for (MountPlan mount : written("""
@@ -89,6 +91,7 @@ class TaskFilesTest {
     }
 
     @Test
+    @RequiresRoot
     void packedFilesKeepTheirModesAndOwnersAndNoLinkIsFollowed(@TempDir Path outside) throws IOException {
         Path marker = Files.writeString(outside.resolve("marker"), "untouched");
         var user = new PackedFiles.Owner(1000, 1001);

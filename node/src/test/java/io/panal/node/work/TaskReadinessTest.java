@@ -8,6 +8,7 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,6 +74,7 @@ class TaskReadinessTest {
     }
 
     @Test
+    @RequiresRoot
     void aTaskIsAwaitedUntilItListensForOthers() throws Exception {
         try (ServerSocketChannel other = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.2", 0))) {
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();

@@ -15,6 +15,7 @@ import io.panal.core.model.Label;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import io.panal.kernel.system.PortOwners;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.dataplane.FreePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,6 +38,7 @@ import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
 /// Against Pebble, which accepts every challenge here; `HttpsIT` has real ones.
+@RequiresRoot
 class AcmeClientTest {
     private static final String HOST = "shop.example.com";
 

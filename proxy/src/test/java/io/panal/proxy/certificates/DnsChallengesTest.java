@@ -23,6 +23,7 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
 import io.panal.kernel.system.PortOwners;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.network.dataplane.FreePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,6 +49,7 @@ import tools.jackson.databind.JsonNode;
 /// The leader's jobs against real Knot and Pebble, which asks Knot and requires an external account. Cloudflare's
 /// API is a stand-in that writes into Knot.
 @Timeout(120)
+@RequiresRoot
 class DnsChallengesTest implements CertificateIssuer.Log {
     private static final String KEY = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGH";
 

@@ -14,6 +14,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.RouteResolver;
 import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.testing.RequiresRoot;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "HAProxy {0}")
 @ValueSource(strings = {"of this host", "3.0"})
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SAME_THREAD)
+@RequiresRoot
 class GuardsTest {
     private static final int CLONE_NEWNET = 0x40000000;
     private static final String UPGRADE =

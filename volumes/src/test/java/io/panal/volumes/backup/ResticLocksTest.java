@@ -3,6 +3,7 @@ package io.panal.volumes.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.testing.RequiresRoot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which locks Panal removes, with the host's restic.
 @Timeout(300)
+@RequiresRoot
 class ResticLocksTest {
     private static final String AWAIT_LOCK = "until ls repository/locks | grep -qv tmp; do sleep 0.05; done";
 

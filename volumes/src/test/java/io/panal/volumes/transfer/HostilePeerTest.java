@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
 import io.panal.volumes.transfer.Copies.Side;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The other node of a copy lies, falls silent or dies. Marker files show what it could reach.
 @Timeout(60)
+@RequiresRoot
 class HostilePeerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

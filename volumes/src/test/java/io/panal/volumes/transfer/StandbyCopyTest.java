@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.specification.Subvolumes;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
 import io.panal.volumes.transfer.Copies.Side;
 import java.io.DataOutputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Rounds between real file systems on loop devices. A copy of a device's file is what a power failure would
 /// leave.
 @Timeout(200)
+@RequiresRoot
 class StandbyCopyTest {
     private static final String SETTLE =
             "\nimport time\nwhile time.time() - os.stat('%s').st_ctime < 1.1: time.sleep(0.05)";

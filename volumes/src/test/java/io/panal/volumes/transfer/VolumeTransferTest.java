@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.volumes.transfer.Copies.Connection;
 import io.panal.volumes.transfer.Copies.Side;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies between real file systems: `ext4`, `btrfs` and `btrfs2` on loop devices, so that each flush is their own.
+@RequiresRoot
 class VolumeTransferTest {
     private static final Logger SENDER_LOG = Logger.getLogger(VolumeSender.class.getName());
     private static final List<String> DISKS = List.of("ext4", "btrfs", "btrfs2");

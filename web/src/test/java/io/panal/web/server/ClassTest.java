@@ -2,6 +2,7 @@ package io.panal.web.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.testing.RequiresRoot;
 import io.panal.machines.model.MachineLimits;
 import io.panal.web.http.Guard;
 import io.panal.web.http.JsonRecords;
@@ -31,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /// What students may take, with sessions that have no machines. All requests come from one address.
 @Timeout(60)
+@RequiresRoot
 class ClassTest {
     private final HttpClient browser = HttpClient.newHttpClient();
 
