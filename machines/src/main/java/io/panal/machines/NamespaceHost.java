@@ -48,12 +48,16 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
         LocalHost.unplug(machine);
     }
 
-    /// The network interface first: the kernel of a killed process closes its connections, but a host without power
-    /// does not.
+    /// Cuts the power of the disk, removes the network interface, and only then kills the processes: the kernel
+    /// closes the connections of a killed process, but a host without power does not.
     @Override
     public void kill() throws IOException {
-        LocalHost.unplug(machine);
-        local().clear();
+        try {
+            local().cutDiskPower();
+        } finally {
+            LocalHost.unplug(machine);
+            local().clear();
+        }
     }
 
     @Override

@@ -36,7 +36,12 @@ final class PowerCommand implements Subcommand.Action {
     }
 
     static Subcommand kill() {
-        return command("kill", "Kill (abruptly force stop) a machine", Machines::kill);
+        return command("kill", """
+                Kill (abruptly force stop) a machine
+
+                A machine with its own disk (--disk-size) loses all writes that were not
+                flushed, as in a power cut. A machine that shares the host's disk loses its
+                network and its processes, but keeps every write.""", Machines::kill);
     }
 
     private static Subcommand command(String name, String summary, Change change) {

@@ -114,7 +114,7 @@ public final class SystemCalls {
     }
 
     /// kill(2).
-    static void kill(int process, int signal) throws KernelException {
+    public static void kill(int process, int signal) throws KernelException {
         Bindings.call("kill", (_, state) -> (int) KILL.invokeExact(state, process, signal));
     }
 }

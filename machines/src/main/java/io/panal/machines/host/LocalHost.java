@@ -1,8 +1,11 @@
 package io.panal.machines.host;
 
 import io.panal.kernel.disk.Directories;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.SystemCalls;
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.Machine;
+import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
@@ -28,6 +31,8 @@ public final class LocalHost {
     /// The daemon's own stop timeout plus docker's timeout for containers, with reserves for a busy host.
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int SIGSTOP = 19;
 
     private final MachineSite site;
     private final MachineName name;
@@ -61,6 +66,7 @@ public final class LocalHost {
         CgroupPaths.require(site.limits().together());
         clear();
         unplug(machine);
+        new DiskImage(folder.image()).awaitDetached();
         for (var directory : List.of(folder.root(), folder.disk())) {
             Files.createDirectories(directory);
         }
@@ -91,6 +97,36 @@ public final class LocalHost {
             awaitEnd(process.getAsLong(), SHUTDOWN_TIMEOUT);
         }
         clear();
+    }
+
+    /// Stops all processes, and discards what they have not flushed to the machine's own disk. Does nothing to a
+    /// machine that shares the host's disk. The caller must [#clear] the machine afterwards, also after a failure.
+    public void cutDiskPower() throws IOException {
+        var image = new DiskImage(folder.image());
+        var process = process();
+        if (!image.exists() || process.isEmpty()) {
+            return;
+        }
+        var root = Path.of("/proc/%d/root".formatted(process.getAsLong()));
+        try (var fileSystem = image.openFileSystem(root, "/var/lib/panal")) {
+            suspendProcesses();
+            fileSystem.shutDown();
+        } catch (IOException failed) {
+            throw new MachineFailure(
+                    "machine \"%s\" was killed, but keeps its unflushed writes: cannot shut down /var/lib/panal: %s"
+                            .formatted(name, failed.getMessage()));
+        }
+    }
+
+    /// Sends SIGSTOP to all processes, so that none reacts to the errors of its disk.
+    private void suspendProcesses() throws IOException {
+        for (long member : CgroupPaths.members(group())) {
+            try {
+                SystemCalls.kill((int) member, SIGSTOP);
+            } catch (KernelException refused) {
+                refused.unless(KernelException.ESRCH);
+            }
+        }
     }
 
     /// Kills all processes of the machine at once and removes its kernel objects. Can be repeated.

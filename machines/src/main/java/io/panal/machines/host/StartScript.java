@@ -101,6 +101,8 @@ final class StartScript {
                     chmod 1777 "$root/var/tmp"
                     %7$s
                     %5$s
+                    # A power cut of the machine's own disk must not leave these files empty.
+                    if mountpoint -q "${upper%%/*}"; then sync -f "$upper"; fi
                     : >"$upper.made"
                 fi
                 """.formatted(
