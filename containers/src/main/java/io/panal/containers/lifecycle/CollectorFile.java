@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.HostFiles;
 import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,8 +37,12 @@ final class CollectorFile {
         configuration.put("Image", ImageNames.familiar(plan.image()));
         ObjectNode labels = configuration.putObject("Labels");
         new TreeMap<>(plan.labels()).forEach(labels::put);
+        String text = file.toString();
+        if (HostFiles.hasContent(directory.resolve(NAME), text)) {
+            return;
+        }
         Path fresh = directory.resolve(NAME + ".new");
-        Files.writeString(fresh, file.toString());
+        Files.writeString(fresh, text);
         Files.move(fresh, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
     }
 }

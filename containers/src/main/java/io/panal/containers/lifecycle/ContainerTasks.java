@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import io.panal.containerd.process.Process;
 import io.panal.containerd.snapshots.MountsRequest;
 import io.panal.containerd.snapshots.PrepareSnapshotRequest;
+import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containerd.tasks.CloseIORequest;
 import io.panal.containerd.tasks.CreateTaskRequest;
 import io.panal.containerd.tasks.DeleteTaskRequest;
@@ -75,6 +76,15 @@ final class ContainerTasks {
                 .setParent(parent)
                 .build();
         return Containerd.call(() -> containerd.snapshots().prepare(request)).getMountsList();
+    }
+
+    /// Removes the writable layer, if it exists.
+    void removeLayer(String id) throws ContainersException {
+        var request = RemoveSnapshotRequest.newBuilder()
+                .setSnapshotter(Containerd.SNAPSHOTTER)
+                .setKey(id)
+                .build();
+        Containerd.remove(() -> containerd.snapshots().remove(request));
     }
 
     private List<Mount> mounts(TrackedContainer container) throws ContainersException {

@@ -88,7 +88,7 @@ public final class Containers implements AutoCloseable {
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
         this.fences = new TaskFences(settings, this::list);
         var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
-        this.lifecycle = new Lifecycle(containerd, settings, records, tasks, volumes, tracked, this::tell);
+        this.lifecycle = new Lifecycle(settings, records, tasks, volumes, tracked, this::tell);
         this.files = new RootFiles(containerd, settings);
         this.creation = new Creation(containerd, settings, host, records, lifecycle, pump, volumes);
         this.executions = new Executions(containerd, settings, records, pump, host);

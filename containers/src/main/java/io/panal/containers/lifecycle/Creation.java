@@ -21,6 +21,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,8 @@ import java.util.stream.Stream;
 
 /// Creates containers from plans: the record in containerd, the files on the host and the writable layer.
 final class Creation {
+    private static final System.Logger LOG = System.getLogger(Creation.class.getName());
+
     private final ContainersSettings settings;
     private final HostFeatures host;
     private final LayerFiles layers;
@@ -72,7 +75,7 @@ final class Creation {
         var directory = settings.directory(plan.id());
         var process = process(plan, image.configuration().process(), layers.accounts(top));
         var leftovers = new Leftovers(settings);
-        leftovers.mark(plan.id());
+        leftovers.beginCreation(plan.id());
         try {
             Files.createDirectories(directory);
             HostFiles.write(directory, plan.host(), settings.defaults().resolvers());
@@ -80,7 +83,8 @@ final class Creation {
             var kept = new ContainerRecords.Kept(plan, image.digest());
             var createdAt = records.create(kept, specification);
             var mounts = tasks.prepare(plan.id(), top);
-            RootFiles.writable(mounts.getFirst()).coverDevices();
+            WritableLayer writable = RootFiles.writable(mounts.getFirst());
+            writable.coverDevices();
             VolumeCopy.Layers files = () -> top.isEmpty() ? List.of() : layers.layers(top);
             boolean _ = onUserPaths(plan, () -> {
                 VolumeCopy.fill(plan, files, volumes, directory);
@@ -91,7 +95,8 @@ final class Creation {
                 return true;
             });
             CollectorFile.write(directory, plan, image.digest(), createdAt);
-            leftovers.unmark(plan.id());
+            writable.flushDirectories();
+            leftovers.finishCreation(plan.id());
             var container = track(new ContainerRecords.Found(kept, createdAt));
             container.mountedBy(mounts);
             return container;
@@ -99,6 +104,22 @@ final class Creation {
             records.delete(plan.id());
             leftovers.delete(plan.id());
             throw failed;
+        }
+    }
+
+    /// Deletes the records of the containers that an earlier daemon was still creating. They may lack their
+    /// writable layer or the files of a volume. [Leftovers#sweep] then deletes their directories.
+    void undoUnfinished() throws IOException {
+        for (String id : new Leftovers(settings).unfinishedCreations()) {
+            try {
+                records.delete(id);
+                tasks.removeLayer(id);
+            } catch (ContainersException failed) {
+                // The daemon must start on a full disk too.
+                LOG.log(
+                        Level.WARNING,
+                        () -> "cannot remove a half-created container id=%s reason=%s".formatted(id, failed.text()));
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +16,13 @@ import java.util.stream.Collectors;
 /// Deletes the directories that an unfinished creation or removal of a container has left, and no others.
 ///
 /// A missing record proves nothing: the directory may be Docker's, or containerd may have lost its database. So an
-/// empty file `unfinished/ID` in the data root marks the time in which a directory may have no record.
+/// empty file `unfinished/ID` in the data root marks the time in which a directory may have no record, and
+/// `unfinished/ID.creating` the time in which a record may have no files. Both are flushed before containerd changes
+/// its record, because the flush of its database does not include any directory.
 final class Leftovers {
     private static final System.Logger LOG = System.getLogger(Leftovers.class.getName());
+
+    private static final String CREATING = ".creating";
 
     private final ContainersSettings settings;
     private final Path marks;
@@ -32,6 +37,7 @@ final class Leftovers {
     void mark(String id) {
         try {
             Files.write(Files.createDirectories(marks).resolve(id), new byte[0]);
+            DurableFile.flush(marks);
         } catch (IOException failed) {
             LOG.log(
                     Level.WARNING,
@@ -40,8 +46,26 @@ final class Leftovers {
         }
     }
 
-    void unmark(String id) throws IOException {
+    /// Tells the next daemon to remove a container, unless [#finishCreation] follows.
+    void beginCreation(String id) {
+        mark(id + CREATING);
+    }
+
+    void finishCreation(String id) throws IOException {
+        new DurableFile(marks.resolve(id + CREATING)).remove();
+    }
+
+    /// Lists the ids of the containers whose creation an earlier daemon has begun, but never acknowledged.
+    List<String> unfinishedCreations() throws IOException {
+        return names(marks).stream()
+                .filter(mark -> mark.endsWith(CREATING))
+                .map(mark -> mark.replace(CREATING, ""))
+                .toList();
+    }
+
+    private void unmark(String id) throws IOException {
         Files.deleteIfExists(marks.resolve(id));
+        finishCreation(id);
     }
 
     /// Deletes a container's directories, and then its mark.
@@ -60,7 +84,8 @@ final class Leftovers {
     ///
     /// @param recorded ids of all records in containerd
     void sweep(Set<String> recorded) throws IOException {
-        for (String id : names(marks)) {
+        for (String mark : names(marks)) {
+            String id = mark.replace(CREATING, "");
             try {
                 if (recorded.contains(id)) {
                     unmark(id);

@@ -35,6 +35,11 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         };
     }
 
+    boolean differsOnlyInPause(LifeRecord other) {
+        return state instanceof ContainerState.Running running
+                && other.equals(in(new ContainerState.Running(running.startedAt(), running.pid(), !running.paused())));
+    }
+
     LifeRecord counting(RestartCount next) {
         return new LifeRecord(state, next, stopAsked, ranBefore);
     }

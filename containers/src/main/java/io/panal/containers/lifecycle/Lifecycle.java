@@ -1,16 +1,15 @@
 package io.panal.containers.lifecycle;
 
-import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containers.logs.Forwarders;
 import io.panal.containers.logs.KeptLogs;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.HostFiles;
 import io.panal.containers.specification.AppArmor;
 import io.panal.containers.specification.Propagation;
 import io.panal.containers.specification.SharedNamespaces;
 import io.panal.containers.specification.VolumeMounts;
-import io.panal.containers.store.Containerd;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -31,7 +30,6 @@ final class Lifecycle {
     final Forwarders forwarders = new Forwarders();
     final KeptLogs keptLogs;
 
-    private final Containerd containerd;
     private final ContainersSettings settings;
     private final ContainerRecords records;
     final ContainerTasks tasks;
@@ -44,14 +42,12 @@ final class Lifecycle {
     private volatile Supervisor supervisor = Supervisor.NONE;
 
     Lifecycle(
-            Containerd containerd,
             ContainersSettings settings,
             ContainerRecords records,
             ContainerTasks tasks,
             VolumeMounts volumes,
             TrackedContainers tracked,
             Consumer<ContainerEvent> tell) {
-        this.containerd = containerd;
         this.settings = settings;
         this.records = records;
         this.tasks = tasks;
@@ -151,6 +147,12 @@ final class Lifecycle {
     /// @return the process id
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
+        // These files follow from the plan and are never flushed, so a power failure may have emptied them.
+        HostFiles.write(
+                container.directory,
+                container.plan().host(),
+                settings.defaults().resolvers());
+        CollectorFile.write(container.directory, container.plan(), container.image, container.createdAt);
         VolumeMounts.refuseFrozen(container.plan());
         VolumeMounts.requireResponses(container.plan());
         Propagation.check(container.plan());
@@ -198,11 +200,7 @@ final class Lifecycle {
         var leftovers = new Leftovers(settings);
         leftovers.mark(id);
         records.delete(id);
-        var request = RemoveSnapshotRequest.newBuilder()
-                .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setKey(id)
-                .build();
-        Containerd.remove(() -> containerd.snapshots().remove(request));
+        tasks.removeLayer(id);
         volumes.leave(container.plan());
         leftovers.delete(id);
         // The runtime removes the control group with the task, but not if it was killed while it created the

@@ -43,6 +43,7 @@ final class Reconciliation implements ContainerdEvents.Heard {
     /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
     void recover(ContainersSettings settings, ContainerRecords records, Creation creation, VolumeMounts volumes)
             throws IOException {
+        creation.undoUnfinished();
         var leftovers = new Leftovers(settings);
         Set<String> recorded = records.readAll(leftovers.directories(), found -> {
             var container = creation.track(found);

@@ -6,6 +6,7 @@ import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.NetworkNamespace;
@@ -63,7 +64,8 @@ final class TrackedContainer {
         this.output = output;
         // This daemon decides anew about a restart.
         this.record = read(STATE, LifeRecord.class).orElse(LifeRecord.NEW).noRestartPending();
-        this.health = read(HEALTH, Health.class);
+        // The health is not flushed, so an empty file is normal after a power failure.
+        this.health = directory.resolve(HEALTH).toFile().length() == 0 ? Optional.empty() : read(HEALTH, Health.class);
         this.life = new LifeLoop(this, record, lifecycle);
     }
 
@@ -165,7 +167,11 @@ final class TrackedContainer {
             if (begins && plan.host().health().isPresent()) {
                 become(Health.FRESH);
             }
-            write(STATE, JsonMapper.shared().writeValueAsBytes(next));
+            // containerd tells the next daemon of a pause, and a flush would prolong each pause for a backup.
+            if (!next.differsOnlyInPause(record)) {
+                new DurableFile(directory.resolve(STATE))
+                        .write(JsonMapper.shared().writeValueAsBytes(next));
+            }
         } finally {
             if (begins) {
                 outOfMemory = false;
@@ -178,12 +184,6 @@ final class TrackedContainer {
         }
     }
 
-    private void write(String name, byte[] content) throws IOException {
-        var fresh = directory.resolve(name + ".new");
-        Files.write(fresh, content);
-        Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    }
-
     Optional<Health> health() {
         return health;
     }
@@ -191,7 +191,9 @@ final class TrackedContainer {
     /// Changes the health and stores it for the next daemon.
     void become(Health next) throws IOException {
         health = Optional.of(next);
-        write(HEALTH, JsonMapper.shared().writeValueAsBytes(next));
+        Path draft = Files.write(
+                directory.resolve(HEALTH + ".new"), JsonMapper.shared().writeValueAsBytes(next));
+        Files.move(draft, directory.resolve(HEALTH), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /// A damaged file counts as missing: containerd still knows whether the container runs.

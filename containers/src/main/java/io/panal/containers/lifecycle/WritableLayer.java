@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.KernelException;
@@ -66,6 +67,11 @@ record WritableLayer(Path upper, List<Path> lower) {
     /// The size of all files in the layer.
     long sizeBytes() throws IOException {
         return FileTrees.sizeBytes(upper);
+    }
+
+    /// Makes the directories of a new layer survive a power failure; containerd flushes only its record of them.
+    void flushDirectories() throws IOException {
+        DurableFile.flush(upper.resolveSibling(""));
     }
 
     /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does: runc expects one there.

@@ -1,9 +1,11 @@
 package io.panal.containers.plan;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -36,9 +38,23 @@ public final class HostFiles {
     ///
     /// @param host a file in the form of `resolv.conf`, which provides what the plan does not define
     public static void write(Path directory, HostPlan plan, Path host) throws IOException {
-        Files.writeString(directory.resolve("hostname"), plan.names().hostname() + "\n");
-        Files.writeString(directory.resolve("hosts"), hosts(plan));
-        Files.writeString(directory.resolve("resolv.conf"), resolvers(plan.names(), host));
+        writeIfChanged(directory.resolve("hostname"), plan.names().hostname() + "\n");
+        writeIfChanged(directory.resolve("hosts"), hosts(plan));
+        writeIfChanged(directory.resolve("resolv.conf"), resolvers(plan.names(), host));
+    }
+
+    private static void writeIfChanged(Path file, String text) throws IOException {
+        if (!hasContent(file, text)) {
+            Files.writeString(file, text);
+        }
+    }
+
+    /// Returns whether a file has exactly this text. Checks the size first, because a container may have filled it.
+    public static boolean hasContent(Path file, String text) throws IOException {
+        byte[] expected = text.getBytes(StandardCharsets.UTF_8);
+        return Files.exists(file)
+                && Files.size(file) == expected.length
+                && Arrays.equals(Files.readAllBytes(file), expected);
     }
 
     /// Containers in the host's network also know the names of the host's file.

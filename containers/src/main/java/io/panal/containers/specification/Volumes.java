@@ -204,12 +204,13 @@ public final class Volumes {
         }
         var about = new About(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
         // The description is written first, so that a volume with files always has one.
-        new DurableFile(folder.resolve(ABOUT)).write(Codec.JSON.write(about));
+        new DurableFile(folder.resolve(ABOUT)).replace(Codec.JSON.write(about));
         if (ANONYMOUS.matcher(name).matches()) {
             Files.createDirectories(folder.resolve(DATA));
         } else {
             Subvolumes.create(folder.resolve(DATA));
         }
+        DurableFile.flush(folder);
         return volume(name, about);
     }
 
@@ -310,6 +311,7 @@ public final class Volumes {
         // The description goes last, so that a volume whose removal failed still has it.
         Subvolumes.delete(folder.resolve(DATA));
         Subvolumes.delete(folder);
+        DurableFile.flush(root);
     }
 
     /// While this file exists, no container starts with the volume whose directory is `data`.

@@ -61,17 +61,24 @@ public final class ImageImport implements AutoCloseable {
     }
 
     /// Ends the imports of an earlier daemon, whose leases would keep their layers on the disk for a day.
+    ///
+    /// Waits for the garbage collection: after a power failure, containerd may list blobs of these imports that
+    /// have no file, and the next import would rely on them.
     static void endAll(Containerd containerd) throws ContainersException {
         var leases = Containerd.call(() -> containerd.leases().list(ListRequest.getDefaultInstance()));
         for (var lease : leases.getLeasesList()) {
             if (lease.getId().startsWith(LEASE)) {
-                end(containerd, lease.getId());
+                end(
+                        containerd,
+                        DeleteRequest.newBuilder()
+                                .setId(lease.getId())
+                                .setSync(true)
+                                .build());
             }
         }
     }
 
-    private static void end(Containerd containerd, String lease) throws ContainersException {
-        var request = DeleteRequest.newBuilder().setId(lease).build();
+    private static void end(Containerd containerd, DeleteRequest request) throws ContainersException {
         Containerd.remove(() -> containerd.leases().delete(request));
     }
 
@@ -156,6 +163,7 @@ public final class ImageImport implements AutoCloseable {
                 .setDigest(root)
                 .setSize(store.sizeOf(root))
                 .build();
+        store.flushBlobNames();
         for (var name : names) {
             store.name(name, target);
         }
@@ -413,6 +421,6 @@ public final class ImageImport implements AutoCloseable {
     @Override
     public void close() throws ContainersException {
         store.ended(this);
-        end(containerd, lease);
+        end(containerd, DeleteRequest.newBuilder().setId(lease).build());
     }
 }

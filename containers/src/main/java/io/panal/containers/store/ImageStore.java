@@ -14,6 +14,8 @@ import io.panal.containers.store.ImageDocuments.Manifest;
 import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.disk.Directories;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.OpenFile;
@@ -139,6 +141,18 @@ public final class ImageStore {
             });
         } catch (IOException failed) {
             throw ContainersException.failed("cannot write a layer to the disk: " + failed.getMessage());
+        }
+    }
+
+    /// Flushes the names of all blobs. containerd 1.6 flushes a blob's content and its own database, but not the
+    /// directory into which it renames the blob.
+    void flushBlobNames() throws ContainersException {
+        try {
+            for (Path algorithm : Directories.list(blobs)) {
+                DurableFile.flush(algorithm);
+            }
+        } catch (IOException failed) {
+            throw ContainersException.failed("cannot write an image to the disk: " + failed.getMessage());
         }
     }
 

@@ -5,6 +5,7 @@ import io.panal.containerd.leases.DeleteRequest;
 import io.panal.containerd.leases.DeleteResourceRequest;
 import io.panal.containerd.leases.Resource;
 import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ public final class KeptBlobs {
     /// @param file complete, on the disk, and checked against the hash; it must not be changed afterwards
     public void keep(Path file, String hash) throws IOException {
         BlobFile.link(file, file(hash));
+        DurableFile.flush(blobs);
         var stub = Containerd.leased(containerd.contentStreams(), lease);
         try (var writer = ContentWriter.open(stub, "sha256:" + hash, Files.size(file));
                 var in = Files.newInputStream(file)) {

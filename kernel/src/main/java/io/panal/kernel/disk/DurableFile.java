@@ -29,6 +29,13 @@ public record DurableFile(Path path) {
 
     /// Replaces the content without a checksum, for files that other programs read (PEM).
     public void write(byte[] content) throws IOException {
+        replace(content);
+        flush(directory());
+    }
+
+    /// Replaces the content, but leaves the [#flush] of the directory to a caller that changes more in it. Until
+    /// then, a power failure may bring the previous content back.
+    public void replace(byte[] content) throws IOException {
         Path directory = directory();
         Files.createDirectories(directory);
         Path draft = directory.resolve(path.getFileName() + ".new");
@@ -42,7 +49,6 @@ public record DurableFile(Path path) {
             channel.force(true);
         }
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        flush(directory);
     }
 
     /// The content without interpretation; empty if the file does not exist.

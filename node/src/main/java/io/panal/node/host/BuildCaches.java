@@ -2,6 +2,7 @@ package io.panal.node.host;
 
 import io.panal.builder.dockerfile.Build;
 import io.panal.core.Hashes;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.Held;
 import java.io.IOException;
@@ -140,6 +141,7 @@ public final class BuildCaches {
             }
             Files.move(root.resolve(name), gone, StandardCopyOption.ATOMIC_MOVE);
         }
+        DurableFile.flush(root);
         var _ = FileTrees.delete(gone);
         return true;
     }

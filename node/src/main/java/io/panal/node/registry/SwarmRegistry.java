@@ -13,6 +13,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.Held;
 import io.panal.kernel.system.Interrupts;
 import io.panal.kernel.system.LastingThreads;
@@ -273,6 +274,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 return false;
             }
             RegistryServer.delete(directory);
+            // Otherwise a power failure could bring back tags whose blobs are gone.
+            DurableFile.flush(directory.resolveSibling(""));
             blobs().dropAll();
             return true;
         }

@@ -13,6 +13,9 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import io.panal.images.archive.TarWriter;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import io.panal.kernel.system.SingleUseThread;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerServices;
 import java.io.BufferedOutputStream;
@@ -165,7 +168,7 @@ public final class ArchiveCalls {
         FileParameters.Arrival asked = call.read(FileParameters.Arrival.class);
         Optional<TarEntry.Owner> owner =
                 asked.copyUidGid() ? host.containers().owner(container.id()) : Optional.empty();
-        boolean _ = host.containers().files(container.id(), () -> {
+        FileHandle target = host.containers().files(container.id(), () -> {
             Path directory = FileNames.path(path(call));
             if (!Files.exists(directory)) {
                 throw missing(call);
@@ -175,7 +178,15 @@ public final class ArchiveCalls {
             }
             refuseReadOnly(container, directory.toRealPath());
             FileArchive.unpack(tar, directory.toRealPath(), !asked.noOverwriteDirNonDir(), owner);
-            return true;
+            return FileHandle.of(FileNames.bytes(FileNames.text(directory.toRealPath())));
+        });
+        // One flush for all files, on a thread that carries no virtual ones.
+        boolean _ = SingleUseThread.run(() -> {
+            try (target;
+                    OpenFile directory = OpenFile.reading(target)) {
+                directory.syncFileSystem();
+                return true;
+            }
         });
     }
 
