@@ -23,7 +23,6 @@ import bisect
 import collections
 import concurrent.futures
 import contextlib
-import fcntl
 import http.client
 import http.server
 import itertools
@@ -36,7 +35,6 @@ import shutil
 import signal
 import ssl
 import statistics
-import struct
 import subprocess
 import sys
 import threading
@@ -57,7 +55,6 @@ NAMED = {**dict.fromkeys(("power-off", "lose-power", "pause", "isolate", "deaf",
 # After these, daemons start by themselves, and doctor is right to miss them until then. On a busy host that takes more than 30 s.
 RESTARTS = ("damage", "expire", "kill-all-managers", "kill-daemon", "rotate-unlock-key")
 LONG = 30
-EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2  # Linux, include/uapi/linux/ext4.h
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
 FIRST_PROCESS, DAEMON, CONTAINERD = r"^/bin/sh /run/panal-init ", r"^\S*java .*io\.panal\.program\.Main daemon", r"^\S*containerd "
 BEGAN = time.monotonic()
@@ -516,22 +513,17 @@ class Nemesis:
             target.power("start")
 
     def fault_lose_power(self, target):
-        """Unlike power-off, it loses the page cache: what was not flushed never reaches the disk. It strikes a new image and a volume filled from it."""
+        """Cuts the power right after a build, or after a volume was filled from the new image."""
         def inside(script):
             return run(target.panal, "machine", "ssh", target.name, script)
 
         name = f"fresh-{self.chance.getrandbits(32):x}"
         check = f"docker run --rm --network none -v {name}:/v {name} sh -c 'cat /file /v/file | wc -c'"
         inside(f"printf 'FROM busybox\\nRUN mkdir /v && seq 100000 | tee /file >/v/file' | docker build -q -t {name} -")
-        whole = inside(check)
-        expect(whole == "1177790", f"the image on {target.name} was not built: {whole}")
-        # Only on a file system of the machine's own: the host's disk must not be shut down.
-        expect(target.shell("findmnt -no SOURCE -T /var/lib/panal").startswith("/dev/loop"), f"{target.name} has no disk of its own")
-        disk = os.open(f"/proc/{target.processes(FIRST_PROCESS)[0]}/root/var/lib/panal", os.O_RDONLY)
-        try:
-            fcntl.ioctl(disk, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
-        finally:
-            os.close(disk)
+        whole = "1177790"
+        # Filling the volume flushes the whole disk, which would hide a build that lacks a flush.
+        if self.chance.getrandbits(1):
+            expect(inside(check) == whole, f"the image on {target.name} was not built")
         yield from self.fault_power_off(target)
         retry(lambda: target.must("GET", "/info"))
         expect(inside(check) == whole, f"files of the image or the volume {name} on {target.name} were cut by the loss of power")
@@ -777,8 +769,6 @@ def check_doctor(swarm, fault, suspects):
     say(f"    doctor: {[found['What'][:150] for found in answers[0]]}")
     told = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else answers[0]) if found["Object"]["Name"] in names]
     expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in told), f"doctor does not name it: {everything}")
-    # The machines share this host's cores, so they can lack processor time in any round.
-    everything = [found for found in everything if "tasks wait for processor time" not in found["What"]]
     # The scheduled job has no second try, so any earlier fault may have failed its last run.
     blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]
     expect(not blamed, f"doctor blames something else: {blamed}")

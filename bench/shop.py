@@ -2,7 +2,7 @@
 """Measures examples/apps/shop with examples/apps/patroni on three managers, under a client that never waits for a response.
 
     power    --rounds times, a server loses its network and then all its processes. The servers take turns, beginning with the
-             primary's; each fourth round takes the synchronous replica's. The host's page cache survives, unlike a real server's
+             primary's; each fourth round takes the synchronous replica's. Its disk loses all writes that were not flushed
     network  --cuts times, the same with only the network; the server's link stays up
     update   service update --force of each service
     drain    each server in turn is drained and made active
@@ -284,7 +284,7 @@ def for_docker(file):
 def prepare():
     is_new = not os.path.exists(f"{STORAGE}/machines/{NODES[0]}")
     if is_new:
-        machine("create", "--cidr", f"{SUBNET}.1/24", *NODES)
+        machine("create", "--cidr", f"{SUBNET}.1/24", "--disk-size", "20g", *NODES)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(started, NODES))
         if is_new:

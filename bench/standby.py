@@ -189,7 +189,7 @@ def cut(writer):
 
 
 def measure():
-    machine("create", "--cidr", options.cidr, *NODES)
+    machine("create", "--cidr", options.cidr, "--disk-size", f"{10_000 + 10 * options.megabytes}m", *NODES)
     use(NODES[0])
     panal("swarm", "init", "--advertise-addr", os.environ["PGHOST"])
     # The database begins on the leader's server.

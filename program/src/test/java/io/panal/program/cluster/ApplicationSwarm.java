@@ -18,7 +18,7 @@ record ApplicationSwarm(Place place, ImageRegistry registry) implements AutoClos
     /// @param images such as `library/mariadb:10.11`
     static ApplicationSwarm make(String... images) throws IOException {
         Place place = Place.make();
-        place.create(MACHINES.toArray(String[]::new));
+        place.createWithDisks(MACHINES);
         var swarm = new ApplicationSwarm(place, ImageRegistry.in(place, images));
         swarm.panal("swarm init --advertise-addr " + place.address("one"));
         String token = swarm.panal("swarm join-token -q worker");

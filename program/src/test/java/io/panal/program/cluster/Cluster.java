@@ -30,7 +30,7 @@ final class Cluster implements AutoCloseable {
     static Cluster make() throws IOException {
         Place place = Place.make();
         try {
-            place.create(MACHINES.toArray(String[]::new));
+            place.createWithDisks(MACHINES);
             ImageRegistry registry = ImageRegistry.in(place, "busybox", "nginx");
             Cluster cluster = new Cluster(place, registry);
             cluster.join();

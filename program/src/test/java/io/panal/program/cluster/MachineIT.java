@@ -102,6 +102,21 @@ class MachineIT {
     }
 
     @Test
+    void aKilledMachineLosesUnflushedWritesOnlyIfItHasItsOwnDisk() {
+        place.createWithDisks(List.of("disk"));
+        for (String machine : List.of("solo", "disk")) {
+            place.inside(machine, "echo flushed >a && sync a . && echo unflushed >b")
+                    .must();
+            place.machine("kill", machine).must();
+            place.machine("start", machine).must();
+        }
+
+        assertThat(place.inside("solo", "cat a b").out()).isEqualTo("flushed\nunflushed\n");
+        assertThat(place.inside("disk", "cat a b").out()).isEqualTo("flushed\n");
+        place.machine("rm", "-y", "disk").must();
+    }
+
+    @Test
     void aKilledMachineEndsNoConnectionAsAHostWithoutPowerDoes() throws IOException {
         try (Socket connection = new Socket(place.address("solo"), 2376)) {
             place.machine("kill", "solo").must();

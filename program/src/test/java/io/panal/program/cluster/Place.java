@@ -102,6 +102,11 @@ final class Place implements AutoCloseable {
         machine(words.toArray(String[]::new)).must();
     }
 
+    /// Creates machines with their own disks, so that `kill` loses all that they have not flushed.
+    void createWithDisks(List<String> names) {
+        create(Stream.concat(Stream.of("--disk-size=20g"), names.stream()).toArray(String[]::new));
+    }
+
     /// Runs the docker client on a machine, with the settings of `panal machine env`.
     Ran docker(String machine, String... words) {
         List<String> line = new ArrayList<>(List.of(docker.toString()));
@@ -133,6 +138,22 @@ final class Place implements AutoCloseable {
             return Commands.run(Map.of(), line, timeout);
         } catch (IOException failed) {
             return new Ran(script, 1, "", String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /// Runs an operation while these machines have ten times the CPU weight of the other tests on this host.
+    ///
+    /// On a server, the daemon's nice value of -10 gives it that advantage. In a machine, the nice value counts
+    /// only inside the machine's cgroup.
+    void withCpuPriority(Runnable operation) throws IOException {
+        Path shares = Path.of("/sys/fs/cgroup/cpu", key(), "cpu.shares");
+        Path weight = Files.exists(shares) ? shares : Path.of("/sys/fs/cgroup", key(), "cpu.weight");
+        String previous = Files.readString(weight).strip();
+        Files.writeString(weight, Long.toString(10 * Long.parseLong(previous)));
+        try {
+            operation.run();
+        } finally {
+            Files.writeString(weight, previous);
         }
     }
 

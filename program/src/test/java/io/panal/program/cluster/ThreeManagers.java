@@ -17,7 +17,7 @@ final class ThreeManagers implements AutoCloseable {
     private ThreeManagers(Place place, String image) throws Exception {
         this.image = image;
         this.place = place;
-        place.create(MACHINES.toArray(String[]::new));
+        place.createWithDisks(MACHINES);
         this.registry = ImageRegistry.in(place, image);
     }
 

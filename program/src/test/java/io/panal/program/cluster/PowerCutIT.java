@@ -1,0 +1,126 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.access.Operation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Cuts a machine's power right after each writing route of the API, by the table in `power-cuts.txt`.
+///
+/// `-Dpanal.rows=REGEX` selects rows by their names.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PowerCutIT {
+    private static final Path RESOURCES = Path.of("src/test/resources/io/panal/program/cluster");
+    private static final String MACHINE = "solo";
+    private static final String PEER = "peer";
+
+    /// Flushes what a row has prepared, and keeps ext4's timer from committing the journal in the daemon's place.
+    private static final String SETTLE = "mount -o remount,commit=600 /var/lib/panal; sync -f /var/lib/panal";
+
+    private Place place;
+    private ImageRegistry registry;
+    private String preamble;
+
+    /// One paragraph of the table.
+    ///
+    /// @param lines `given`, `when` and `then`, or only `reason`
+    record Row(String name, List<String> routes, Map<String, String> lines) {
+        static Row parse(String paragraph) {
+            List<String> text = paragraph.lines().toList();
+            List<String> title = List.of(text.getFirst().split("[:,] ?"));
+            Map<String, String> lines = new HashMap<>();
+            for (String line : text.subList(1, text.size())) {
+                String[] parts = line.strip().split(" +", 2);
+                lines.put(parts[0], parts[1]);
+            }
+            return new Row(title.getFirst(), title.subList(1, title.size()), lines);
+        }
+    }
+
+    @BeforeAll
+    void start() throws IOException {
+        place = Place.make();
+        place.createWithDisks(List.of(MACHINE, PEER));
+        registry = ImageRegistry.in(place, "busybox");
+        place.docker(MACHINE, "pull", registry.image("busybox")).must();
+        installBuildx();
+        place.panal(PEER, "swarm", "init").must();
+        String token = place.panal(PEER, "swarm", "join-token", "-q", "worker").must();
+        preamble = "IMAGE=%s PEER=%s TOKEN=%s\n".formatted(registry.image("busybox"), place.address(PEER), token)
+                + Files.readString(RESOURCES.resolve("power-cuts.sh"));
+    }
+
+    private void installBuildx() {
+        String script = """
+                mkdir -p target/docker-buildx
+                ../setup/docker-buildx.sh target/docker-buildx
+                cp -RLT target/docker-buildx/config /proc/%d/root/root/.docker
+                """;
+        Commands.run("sh", "-ec", script.formatted(place.process(MACHINE))).must();
+    }
+
+    @AfterAll
+    void remove() {
+        try (var _ = place) {
+            registry.close();
+        }
+    }
+
+    private static Stream<Row> rows() throws IOException {
+        return Stream.of(Files.readString(RESOURCES.resolve("power-cuts.txt")).split("\n\n"))
+                .filter(paragraph -> !paragraph.startsWith("#"))
+                .map(Row::parse);
+    }
+
+    static Stream<Named<Row>> cuts() throws IOException {
+        return rows().filter(row -> !row.lines().containsKey("reason"))
+                .filter(row -> row.name().matches(System.getProperty("panal.rows", ".*")))
+                .map(row -> Named.of(row.name(), row));
+    }
+
+    /// [Operation] omits the routes that only an administrator of the host may call, so the daemon lists those.
+    @Test
+    void eachWritingRouteHasARowOrAReason() throws IOException {
+        String served = shell("api GET /panal/api").replaceAll("[\\[\\]\"]", "");
+        List<String> writing = Stream.concat(
+                        Stream.of(Operation.values()).map(operation -> operation.method() + " " + operation.pattern()),
+                        Stream.of(served.split(",")))
+                .filter(route -> !route.matches("(GET|HEAD|OPTIONS) .*"))
+                .toList();
+
+        assertThat(rows().flatMap(row -> row.routes().stream())).hasSameElementsAs(writing);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("cuts")
+    void whatWasAcknowledgedIsWholeAndTheRestIsAbsent(Row row) {
+        String name = "N=%s\n".formatted(row.name());
+        shell(name + row.lines().get("given") + "\n: >/var/log/panal.log\n" + SETTLE);
+
+        String output = shell(name + row.lines().get("when"));
+        place.machine("kill", MACHINE).must();
+        place.machine("start", MACHINE).must();
+
+        shell(name
+                + "OUTPUT='%s'\n".formatted(output.replace("'", ""))
+                + row.lines().get("then"));
+        assertThat(shell("cat /var/log/panal.log")).doesNotContainPattern("Z (warn|error) .*(set aside|damaged)");
+    }
+
+    private String shell(String script) {
+        return place.inside(MACHINE, preamble + script).must();
+    }
+}
