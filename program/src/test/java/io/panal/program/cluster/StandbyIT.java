@@ -139,15 +139,19 @@ class StandbyIT {
 
     @Test
     @Order(1)
-    void roundsGoOnAfterDaemonsAreKilledInThem() {
+    void roundsGoOnAfterDaemonsAreKilledInThem() throws IOException {
         startPgbench();
         mark("first");
         String task = container();
 
         signalAt(node("Standby.Hostname"), ".incoming/*/journal", "KILL");
         place.awaitStandby(manager(), VOLUME);
-        signalAt(node("Hostname"), ".backups/paused", "KILL");
-        place.awaitStandby(manager(), VOLUME);
+        // The daemon needs about 6 s of CPU time to rejoin, and must do so within three heartbeats to keep its task.
+        // Beside other suites it would get a third of a core.
+        place.withCpuPriority(() -> {
+            signalAt(node("Hostname"), ".backups/paused", "KILL");
+            place.awaitStandby(manager(), VOLUME);
+        });
 
         mark("second");
         assertThat(container()).isEqualTo(task);
