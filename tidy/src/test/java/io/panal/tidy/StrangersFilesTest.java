@@ -87,6 +87,7 @@ class StrangersFilesTest {
                         .map(source -> source.getFileName().toString()))
                 .containsExactlyInAnyOrder(
                         "Accounts.java",
+                        "LocalHost.java", // for FileHandle.inside
                         "Machines.java", // for FileHandle.inside
                         "MountTargets.java", // compares a target in a container with /dev/shm
                         "SharedNamespaces.java"); // mounts /dev/shm for --ipc host
