@@ -28,6 +28,8 @@ TREE = pathlib.Path(__file__).resolve().parent.parent
 USUAL = ["core", "modules", "lab"]
 # Nothing in these depends on time or on the host: they need no root, and get no second try.
 PURE = ["core", "seeds"]
+# Each job of this suite is a virtual machine. Under a budget its first job always runs, and the others only if they are named.
+KERNELS = "kernels"
 BUDGET_MINUTES = 50
 # A suite starts only if it may take this much longer than expected.
 MARGIN = 1.15
@@ -53,7 +55,7 @@ Result = collections.namedtuple("Result", "outcome type name reason log")
 
 @dataclasses.dataclass
 class Job:
-    """One process: Java with test classes of a module, or a check of the sources."""
+    """One process: Java with test classes of a module, or a check of setup/check."""
     suite: str
     seconds: int
     module: str
@@ -76,6 +78,8 @@ class Job:
 
     @property
     def slots(self):
+        if self.suite == KERNELS:
+            return pace.SLOTS // pace.CORES
         return 2 if any(name.endswith("IT") for name in self.classes) else 1
 
 
@@ -124,11 +128,14 @@ def read_suites():
     return suites, [job for job, _ in lines if job.classes]
 
 
-def choose(words, suites, jobs):
+def choose(words, has_budget, suites, jobs):
     """The names of the suites that run whole, and all jobs."""
     groups = {"all": list(suites), "changed": list(suites), "rest": [name for name in suites if name not in USUAL], **{name: [name] for name in suites}}
     whole = [name for name in suites if any(name in groups.get(word, []) for word in words)]
     tests = [word.removesuffix("()").partition("#")[::2] for word in words if word not in groups]
+    if has_budget and KERNELS in whole and KERNELS not in words:
+        whole.remove(KERNELS)
+        tests.append((next(job for job in jobs if job.suite == KERNELS).classes[0], ""))
     for pattern, method in tests:
         sources = [TREE / job.source(name) for job in jobs for name in job.classes if fits(name, pattern)]
         if not sources:
@@ -398,7 +405,8 @@ def install(needs):
 
 
 def plan(options, suites, whole, jobs):
-    level = "nothing" if all(job.suite in PURE for job in jobs) else "program" if any(job.module == "program" for job in jobs) else "root"
+    starts_program = any(job.module == "program" or job.suite == KERNELS for job in jobs)
+    level = "nothing" if all(job.suite in PURE for job in jobs) else "program" if starts_program else "root"
     # Under a budget, each later round installs its own packages.
     certain = [job for job in jobs if options.minutes is None or is_certain(job, options, whole)]
     needs = missing(suites, certain, os.environ.get("PANAL_NEEDS", "").split() * (level != "nothing"))
@@ -474,7 +482,7 @@ def main(arguments):
             seconds = pace.nominal([job for job in jobs if job.suite == name]) * pace.current()
             print(f"  {name:<9} {max(round(seconds / 60), 1):2}  {suite.subject}")
         return 0
-    return (show_choice if options.dry_run else plan if options.plan else test)(options, suites, *choose(options.words, suites, jobs))
+    return (show_choice if options.dry_run else plan if options.plan else test)(options, suites, *choose(options.words, options.minutes is not None, suites, jobs))
 
 
 if __name__ == "__main__":

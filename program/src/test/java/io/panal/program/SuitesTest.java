@@ -131,8 +131,27 @@ class SuitesTest {
                 .contains("although touched: ./test slow");
     }
 
+    @ParameterizedTest(name = "./test {0} runs [{1}]")
+    @CsvSource(delimiter = '|', textBlock = """
+            ''               | ''
+            rest --minutes 0 | oldest-kernel
+            changed          | oldest-kernel
+            kernels          | oldest-kernel unstable-kernel
+            all              | oldest-kernel unstable-kernel
+            """)
+    void everyBudgetHasTheFirstKernelAndNoOther(String words, String kernels) throws Exception {
+        write("setup/suites.txt", SUITES + "kernels emulated\n 9 check oldest-kernel\n 9 check unstable-kernel\n");
+        write("setup/check", "#!/bin/sh\necho $1 >>booted");
+        write("booted", "");
+
+        shell("chmod +x setup/check; PANAL_TEST_PACE=1 python3 setup/suites.py " + words, 0);
+
+        assertThat(shell("sort booted | xargs", 0).strip()).isEqualTo(kernels);
+    }
+
     @AfterEach
-    void forgetCommits() throws Exception {
+    void resetTree() throws Exception {
+        write("setup/suites.txt", SUITES);
         shell("rm -rf .git", 0);
     }
 
