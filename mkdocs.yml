@@ -116,6 +116,7 @@ nav:
           - reference/networking.md
       - Operations:
           - reference/packages.md
+          - reference/kernels.md
           - reference/joining.md
           - reference/nodes.md
           - reference/what-if.md

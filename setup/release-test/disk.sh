@@ -4,6 +4,8 @@
 #
 #   disk.sh DIRECTORY     writes disk.img, vmlinuz, initrd and the SSH key `key` there, and the same files as the tree `server`.
 #                         On the disk ufw is on, in the tree it is off
+#
+# The kernel is the oldest of Debian 13's series that setup/kernel.sh knows, because servers are seldom up to date.
 set -eu
 
 here=$(dirname "$(readlink -f "$0")")
@@ -16,10 +18,7 @@ if [ "$place" = --inside ]; then
     chmod 755 /usr/sbin/policy-rc.d
     echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe-io
     apt update
-    apt install udev initramfs-tools zstd openssh-server sudo apparmor ufw curl iproute2 busybox-static containerd runc restic docker-cli
-    printf 'MODULES=list\nRESUME=none\nBUSYBOX=n\n' >/etc/initramfs-tools/conf.d/small
-    printf '%s\n' virtio_pci virtio_blk virtio_net ext4 >>/etc/initramfs-tools/modules
-    apt install linux-image-amd64
+    apt install udev zstd openssh-server sudo apparmor ufw curl iproute2 busybox-static containerd runc restic docker-cli
     ufw allow ssh
     # A hundred profiles are for programs that no server has, and an emulated processor needs minutes to compile them.
     find /etc/apparmor.d -maxdepth 1 -type f ! -name runc ! -name busybox ! -name unprivileged_userns ! -name unix-chkpwd -delete
@@ -57,10 +56,28 @@ echo 'nameserver 198.51.100.1' >"$root/etc/resolv.conf"
 printf '%s\n' '127.0.0.1 localhost' '127.0.1.1 fresh' '198.51.100.1 registry.example' \
     '10.107.1.2 server-1' '10.107.2.2 server-2' '10.107.3.2 server-3' >"$root/etc/hosts"
 
-mv "$root"/boot/vmlinuz-* "$place/vmlinuz"
-mv "$root"/boot/initrd.img-* "$place/initrd"
-# The kernel comes from outside the disk, so packages must not make a new start-up image for it.
-sed -i 's/^update_initramfs=.*/update_initramfs=no/' "$root/etc/initramfs-tools/update-initramfs.conf"
+kernel=$("$here/../kernel.sh" 6.12)
+cp "$kernel/vmlinuz" "$place/"
+cp -a "$kernel/lib/modules" "$root/usr/lib/"
+mkdir "$place/initrd.d"
+cp "$root/usr/bin/busybox" "$kernel"/initrd/* "$place/initrd.d/"
+# Panal must get this module loaded itself.
+rm "$place"/initrd.d/*-overlay.ko
+# The variables come from the kernel's command line.
+cat >"$place/initrd.d/init" <<'INIT'
+#!/busybox sh
+/busybox mkdir -p /root /proc
+/busybox mount -t proc proc /proc
+mount -t devtmpfs devtmpfs /dev
+for module in /*.ko; do insmod "$module"; done
+ip address add "$address/24" dev eth0 && ip link set eth0 up && ip route add default via "$gateway"
+[ -z "$lan" ] || { ip address add "$lan/24" dev eth1 && ip link set eth1 up; }
+mount -t ext4 /dev/vda /root
+mount --move /dev /root/dev
+exec switch_root /root /sbin/init
+INIT
+chmod 755 "$place/initrd.d/init"
+(cd "$place/initrd.d" && find . | ./busybox cpio -o -H newc) >"$place/initrd"
 sed -i 's/^ENABLED=.*/ENABLED=yes/' "$root/etc/ufw/ufw.conf"
 truncate -s 10G "$place/disk.img"
 mke2fs -q -t ext4 -E lazy_itable_init=0,assume_storage_prezeroed=1 -d "$root" "$place/disk.img"

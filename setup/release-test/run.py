@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first three parts take about ten minutes each, the other two about an hour each:
+"""Tests what `./test` has no time for. The last two parts take about an hour each, the others 10 to 30 minutes:
 
-  fuzz     feeds the hand-written parsers with Jazzer
-  streams  sends every kind of stream over every route, with the program of this tree
-  upgrade  upgrades a swarm of the former release node by node, under load and without virtual machines
-  server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
-  faults   applies real faults to a swarm of five machines (bench/chaos.py)
+  fuzz      feeds the hand-written parsers with Jazzer
+  streams   sends every kind of stream over every route, with the program of this tree
+  arm64     runs the self-test of the package for arm64 in an emulated machine
+  upgrade   upgrades a swarm of the former release node by node, under load and without virtual machines
+  selftest  runs the self-test of the installed package on two servers, one of them a virtual machine
+  failover  deploys the stack of README.md, and cuts the power of the virtual machine that has its database
+  server    installs the package on three servers with Debian 13, two of them virtual machines, and checks them
+  faults    applies real faults to a swarm of five machines (bench/chaos.py)
 
 A check that you name runs after those that it builds on. The logs are in target/release-test.
 """
@@ -24,15 +27,21 @@ import time
 import traceback
 
 import checks
+import failover
 import repository
+import selftest
 import upgrade
-from servers import (CACHE, DEBIAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Server, Skipped, each, eventually, expect, has_kvm, is_open,
+from servers import (CACHE, DEBIAN, LAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Server, Skipped, each, eventually, expect, has_kvm, is_open,
                      note, run, say, start, start_registry)
 
 HERE = pathlib.Path(__file__).resolve().parent
-IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "registry:2"]
+IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "postgres:15", "registry:2"]
 PANAL = WORK / "program/usr/lib/panal/panal"
-PARTS = ["fuzz", "streams", "upgrade", "server", "faults"]
+HOST_PARTS = ["fuzz", "streams", "arm64"]
+# The parts with servers of their own: what each runs, and these servers.
+SCENARIOS = {"upgrade": (upgrade.upgrade, upgrade.SERVERS), "selftest": (selftest.check_servers, selftest.SERVERS),
+             "failover": (failover.failover, failover.SERVERS)}
+PARTS = [*HOST_PARTS, *SCENARIOS, "server", "faults"]
 WEEK = 7 * 24 * 3600
 INSIDE = [sys.executable, HERE / "run.py", "--inside", *sys.argv[1:]]
 # An empty /run, and a /sys that shows the new network, with the host's control groups.
@@ -49,6 +58,7 @@ def parse():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="parts or checks; default: all")
     parser.add_argument("--package", type=pathlib.Path, help="tests this .deb; default: a new one of this tree")
+    parser.add_argument("--package-arm64", type=pathlib.Path, metavar="PACKAGE", help="the same for the part arm64")
     parser.add_argument("--minutes", type=float, default=60, help="how long the faults go on (default: 60)")
     parser.add_argument("--native", action="store_true", help="uses no virtual machines, and skips the checks that need them")
     parser.add_argument("--keep", action="store_true", help="leaves the servers running until Ctrl-C")
@@ -64,11 +74,20 @@ def parse():
 # ---- On the host: what needs the internet. setup/clean-run removes all that a run starts, and WORK
 
 
+def make_package(architecture):
+    say(f"making the package for {architecture}")
+    run(TREE / "panal", "package", "--arch", architecture, WORK / "made", timeout=3600)
+    return next((WORK / "made").glob(f"*_{architecture}.deb"))
+
+
+def check_arm64(options):
+    if options.native:
+        raise Skipped("it needs a virtual machine")
+    return selftest.check_arm64(options.package_arm64 or make_package("arm64"))
+
+
 def prepare_package(package):
-    if not package:
-        say("making the package")
-        run(TREE / "panal", "package", WORK / "made", timeout=3600)
-        package = next((WORK / "made").glob("*_amd64.deb"))
+    package = package or make_package("amd64")
     shutil.copy(package, WORK / repository.PACKAGE)
     run("dpkg-deb", "-x", package, WORK / "program")
     say(f"testing Panal {run('dpkg-deb', '--field', package, 'Version')}")
@@ -82,7 +101,7 @@ def prepare_former():
 def prepare_disk():
     made, recipe = DEBIAN / "made", hashlib.sha256((HERE / "disk.sh").read_bytes()).hexdigest()
     if not made.exists() or made.read_text() != recipe or time.time() - made.stat().st_mtime > WEEK:
-        say(f"installing Debian 13 and its kernel into {DEBIAN}: 2 GB, kept for a week")
+        say(f"installing Debian 13 and an old kernel into {DEBIAN}: 2 GB, kept for a week")
         run(HERE / "disk.sh", WORK, timeout=3600)
         shutil.rmtree(DEBIAN, ignore_errors=True)
         DEBIAN.mkdir()
@@ -135,7 +154,9 @@ def outside(options):
     if "streams" in options.names:
         say("sending every stream over every route")
         attempt("streams", lambda: tests("streams", "StreamsIT", "-Dpanal.streams=all"), results)
-    if set(options.names) <= {"fuzz", "streams"}:
+    if "arm64" in options.names:
+        attempt("arm64", lambda: check_arm64(options), results)
+    if set(options.names) <= set(HOST_PARTS):
         return any(outcome != "passed" for outcome, _ in results.values())
     (WORK / "results.json").write_text(json.dumps(results))
     try:
@@ -143,7 +164,9 @@ def outside(options):
         prepare_images()
         if "upgrade" in options.names:
             prepare_former()
-        if "upgrade" in options.names or selected(options):
+        if "failover" in options.names:
+            failover.fetch_pebble()
+        if SCENARIOS.keys() & options.names or selected(options):
             prepare_disk()
     except Failed as failure:
         sys.exit(f"./test release could not set itself up: {failure}")
@@ -216,11 +239,14 @@ def check_servers(options, results):
         each(checks.SERVERS, Server.remove)
 
 
-def check_upgrade(options, results):
-    attempt("upgrade", upgrade.upgrade, results)
-    each(upgrade.SERVERS, Server.save_journal)
+def check_scenario(name, options, results):
+    action, servers = SCENARIOS[name]
+    for server in servers:
+        server.is_virtual &= not options.native
+    attempt(name, action, results)
+    each(servers, Server.save_journal)
     if not options.keep:
-        each(upgrade.SERVERS, Server.remove)
+        each(servers, Server.remove)
 
 
 def inside(options):
@@ -229,19 +255,22 @@ def inside(options):
         del os.environ[name]
     if not options.again:
         run("sh", "-ec", f"ip link set lo up; ip address add {STRANGER}/32 dev lo; echo 1 >/proc/sys/net/ipv4/ip_forward")
+        run("sh", "-ec", f"ip link add lan address 02:00:00:00:00:01 up type bridge; ip address add {LAN[1]}/24 dev lan")
         start_registry("mirror", MIRROR)
         for image in IMAGES:
             run("skopeo", "copy", "--dest-tls-verify=false", f"dir:{folder_of(image)}", f"docker://{MIRROR}/library/{image}")
         repository.serve()
-        if "upgrade" in options.names:
-            check_upgrade(options, results)
+        for name in SCENARIOS:
+            if name in options.names:
+                check_scenario(name, options, results)
     # Each part runs alone: on a busy host, managers lose their elections.
     if selected(options):
         check_servers(options, results)
     if "faults" in options.names:
         attempt("faults", lambda: faults(options.minutes), results)
 
-    machines = "no virtual machines" if options.native or not selected(options) else "KVM" if has_kvm() else "emulated processors"
+    has_machines = not options.native and (selected(options) or {"selftest", "failover"} & set(options.names))
+    machines = "no virtual machines" if not has_machines else "KVM" if has_kvm() else "emulated processors"
     print(f"\n{time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, {machines}, {(time.monotonic() - began) / 60:.0f} minutes")
     for _, line in results.values():
         print(line.splitlines()[0][:160])

@@ -6,6 +6,7 @@ This process is the outside: it routes between the servers, and has the registri
 import concurrent.futures
 import contextlib
 import http.client
+import ipaddress
 import os
 import pathlib
 import shlex
@@ -18,6 +19,8 @@ CACHE = pathlib.Path(os.environ.get("PANAL_CACHE", "/var/cache/panal")) / "relea
 DEBIAN, LOGS = CACHE / "debian-13", TREE / "target/release-test"
 WORK = pathlib.Path(f"/var/tmp/panal-it-{os.environ.get('PANAL_TEST_RUN')}release")
 STRANGER, MIRROR = "198.51.100.1", "198.51.100.1:5000"
+# The subnet of the bridge `lan`, where servers that share a moving address have a second interface.
+LAN = ipaddress.ip_network("192.0.2.0/24")
 # Seconds. An emulated processor that shares its core needs minutes where a real one needs seconds.
 TIMEOUT = 600
 
@@ -69,7 +72,7 @@ def start(name, *words, **settings):
                                 start_new_session=True)
 
 
-def eventually(action, timeout=TIMEOUT):
+def eventually(action, timeout=TIMEOUT, pause=3):
     """Repeats an action until it no longer fails."""
     end = time.monotonic() + timeout
     while True:
@@ -78,7 +81,7 @@ def eventually(action, timeout=TIMEOUT):
         except Failed:
             if time.monotonic() > end:
                 raise
-            time.sleep(3)
+            time.sleep(pause)
 
 
 def each(items, action):
@@ -105,12 +108,16 @@ def is_open(address, port, source=STRANGER):
 
 
 class Server:
-    """A Debian 13 with systemd: a virtual machine with Debian's kernel, or namespaces on this host's."""
+    """A Debian 13 with systemd: a virtual machine with an old kernel of Debian, or namespaces on this host's.
 
-    def __init__(self, number, is_virtual):
+    `counts_instructions` gives an emulated CPU the clock that setup/vm.sh describes. It suits only a server without peers.
+    """
+
+    def __init__(self, number, is_virtual, is_on_lan=False, counts_instructions=False):
         self.name, self.is_virtual, self.network = f"server-{number}", is_virtual, f"10.107.{number}."
         self.address, self.gateway, self.place = self.network + "2", self.network + "1", WORK / self.name
-        self.emulator = None
+        self.lan_address, self.lan_port = LAN[100 + number] if is_on_lan else None, f"lan-{number}"
+        self.emulator, self.counts_instructions = None, counts_instructions
         self.ssh = ["ssh", "-F", "none", "-i", DEBIAN / "key", "-S", f"/run/{self.name}.ssh", "-o", "StrictHostKeyChecking=no",
                     "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=error", "-o", "BatchMode=yes", f"root@{self.address}"]
 
@@ -124,20 +131,51 @@ class Server:
                 DEBIAN / "server", self.place, shown=f"copy the files of {self.name}")
             (self.place / "root/etc/hostname").write_text(self.name + "\n")
             start(self.name, TREE / "setup/fresh.sh", "--boot", self.place, "sleep", "infinity", FRESH_NETWORK=self.network)
-        self.connect()
+            self.connect()
+            if self.lan_address:
+                self.plug_into_lan()
+
+    def plug_into_lan(self):
+        # setup/fresh.sh names the namespace fresh-ID, and this end of its link ID-h.
+        namespace = "fresh-" + run("ip", "-o", "address", "show", "to", self.gateway).split()[1].removesuffix("-h")
+        # The servers share a machine-id, from which udev would derive the same MAC address for all.
+        mac = "02:00:" + self.lan_address.packed.hex(":")
+        run("ip", "link", "add", self.lan_port, "master", "lan", "up", "type", "veth", "peer", "name", "eth1", "address", mac, "netns", namespace)
+        self.sh(f"ip address add {self.lan_address}/24 dev eth1; ip link set eth1 up")
 
     def boot_machine(self):
         run("qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", DEBIAN / "disk.img", f"{self.place}.disk")
         run("sh", "-ec", f"ip tuntap add {self.name} mode tap; ip address add {self.gateway}/24 dev {self.name}; ip link set {self.name} up")
-        processor = ["-accel", "kvm", "-cpu", "host", "-smp", 2] if has_kvm() else ["-accel", "tcg", "-cpu", "Westmere"]
+        if self.lan_address:
+            run("sh", "-ec", f"ip tuntap add {self.lan_port} mode tap; ip link set {self.lan_port} master lan up")
+        self.power_on()
+
+    def power_on(self):
+        clock = ["-icount", "shift=0"] if self.counts_instructions else []
+        processor = ["-accel", "kvm", "-cpu", "host", "-smp", 2] if has_kvm() else ["-accel", "tcg", "-cpu", "Westmere", *clock]
+        taps = [self.name, self.lan_port] if self.lan_address else [self.name]
+        cards = [word for tap in taps for word in (
+            "-netdev", f"tap,id={tap},ifname={tap},script=no,downscript=no", "-device", f"virtio-net-pci,netdev={tap},romfile=")]
         # These defences only slow an emulated processor down; it translates a program anew at each random address.
-        line = (f"root=/dev/vda rw console=ttyS0 quiet mitigations=off norandmaps init_on_alloc=0 net.ifnames=0 systemd.hostname={self.name} "
-                f"ip={self.address}::{self.gateway}:255.255.255.0:{self.name}:eth0:off")
+        line = (f"console=ttyS0 quiet mitigations=off norandmaps init_on_alloc=0 cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
+                f"address={self.address} gateway={self.gateway} lan={self.lan_address or ''}")
         self.emulator = start(
             self.name, "qemu-system-x86_64", "-machine", "q35", *processor, "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
             "-kernel", DEBIAN / "vmlinuz", "-initrd", DEBIAN / "initrd", "-append", line, "-device", "virtio-rng-pci",
-            "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe",
-            "-netdev", f"tap,id=net,ifname={self.name},script=no,downscript=no", "-device", "virtio-net-pci,netdev=net,romfile=")
+            "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe", *cards)
+        self.connect()
+
+    def cut_power(self):
+        """Kills the virtual machine. Its disk keeps only what its kernel has written."""
+        self.emulator.kill()
+        self.emulator.wait()
+        run(*self.ssh, "-O", "exit")
+
+    def describe_kernel(self):
+        """Returns the kernel's release. Fails if a virtual machine lacks systemd or cgroup v2."""
+        if self.is_virtual:
+            same(self.sh("cat /proc/1/comm; stat -f -c %T /sys/fs/cgroup").split(), ["systemd", "cgroup2fs"], f"the system of {self.name}")
+        return self.sh("uname -sr")
 
     def connect(self):
         """One connection carries all commands, and Panal's socket for this host's client."""
