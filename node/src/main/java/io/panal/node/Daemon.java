@@ -21,7 +21,9 @@ import io.panal.images.mirror.MadeImages;
 import io.panal.images.outside.Outside;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.OpenSsl;
+import io.panal.kernel.system.Bindings;
 import io.panal.kernel.system.Interrupts;
+import io.panal.kernel.system.KernelVersion;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.OpenDescriptor;
@@ -127,6 +129,7 @@ public final class Daemon {
     public static int run(Configuration.Asked asked) throws IOException, InterruptedException {
         ReloadableSettings settings = new ReloadableSettings(asked);
         settings.log().apply();
+        checkHost();
         settings.configuration().withoutMeaning().forEach(line -> LOG.log(INFO, line));
         Outside.override(settings.options().registries().proxies());
         // Nodes talk to each other directly, even if Java's own properties name a proxy, which gRPC would use.
@@ -147,6 +150,16 @@ public final class Daemon {
                     () -> "could not raise the daemon's priority above its containers reason=" + refused.getMessage());
         }
         return new Daemon(settings).run();
+    }
+
+    /// Refuses a kernel or a C library that is too old, and warns of an untested kernel.
+    private static void checkHost() throws IOException {
+        KernelVersion kernel = KernelVersion.ofHost();
+        Optional<String> refusal = kernel.findRefusal().or(Bindings::findRefusal);
+        if (refusal.isPresent()) {
+            throw new IOException(refusal.get());
+        }
+        kernel.findWarning().ifPresent(warning -> LOG.log(System.Logger.Level.WARNING, warning));
     }
 
     private int run() throws IOException, InterruptedException {

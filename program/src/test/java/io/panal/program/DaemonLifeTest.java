@@ -58,6 +58,27 @@ class DaemonLifeTest {
                 .isTrue();
     }
 
+    /// With this personality, uname(2) reports Linux 2.6.
+    @Test
+    void itRefusesAKernelThatIsTooOld() throws Exception {
+        try (var daemon = new DaemonProcess(place, Map.of(), List.of("setarch", "--uname-2.6"), List.of())) {
+            assertThat(daemon.exitCode()).contains(1);
+            assertThat(daemon.logged()).contains("is too old: Panal needs 5.10 or later");
+        }
+    }
+
+    @Test
+    void itWarnsOfAKernelBelowTheTestedOnes() throws Exception {
+        var environment = Map.of("JAVA_TOOL_OPTIONS", "-Dos.version=5.15.0-91-generic");
+        try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
+            String warning = "Linux 5.15.0-91-generic is older than 6.1";
+
+            assertThat(DaemonProcess.holds(() -> daemon.docker("info").contains(warning)))
+                    .isTrue();
+            assertThat(daemon.logged()).contains(warning);
+        }
+    }
+
     @Test
     void systemdHearsOfEachStepAndHupReadsTheFileAgain() throws Exception {
         String socket = place.resolve("notify").toString();

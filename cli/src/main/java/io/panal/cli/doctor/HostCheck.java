@@ -12,7 +12,7 @@ enum HostCheck {
     /// Install the package that the message names. For runc, install version 1.2.8, 1.3.3, 1.4.0 or a later
     /// one of these series, or crun 1.27 or later, before you run images that you do not trust.
     PROGRAMS,
-    /// The kernel is older than Linux 5.6.
+    /// The kernel is older than Linux 5.10.
     ///
     /// Upgrade the host's system.
     KERNEL,

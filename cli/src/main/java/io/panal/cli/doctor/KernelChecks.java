@@ -1,5 +1,6 @@
 package io.panal.cli.doctor;
 
+import io.panal.kernel.system.KernelVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.stream.Stream;
 
 /// Checks the kernel's features. Some can only be tested by using them, in a temporary network namespace.
 final class KernelChecks {
-    private static final int LEAST_VERSION = 5_006;
     private static final List<String> GROUPS = List.of("cpu", "memory", "pids");
     private static final String MODULES =
             "modprobe %1$s; if it does not exist, install all kernel modules (Ubuntu: linux-modules-extra-$(uname -r))";
@@ -15,16 +15,11 @@ final class KernelChecks {
     private KernelChecks() {}
 
     static List<Finding> version(InspectedHost host) {
-        String release =
-                host.lines("/proc/sys/kernel/osrelease").stream().findFirst().orElse("");
-        String[] numbers = release.split("[^0-9]+", -1);
-        if (numbers.length < 2 || numbers[0].isEmpty() || numbers[1].isEmpty()) {
-            return List.of();
-        }
-        return Integer.parseInt(numbers[0]) * 1000 + Integer.parseInt(numbers[1]) < LEAST_VERSION
-                ? List.of(new Finding(
-                        "Linux %s is too old: Panal needs 5.6 or later".formatted(release), "upgrade the system"))
-                : List.of();
+        return host.lines("/proc/sys/kernel/osrelease").stream()
+                .filter(release -> release.matches("[0-9]+\\.[0-9]+.*"))
+                .flatMap(release -> new KernelVersion(release).findRefusal().stream())
+                .map(refusal -> new Finding(refusal, "upgrade the system"))
+                .toList();
     }
 
     /// Devices and file systems for networks and images.

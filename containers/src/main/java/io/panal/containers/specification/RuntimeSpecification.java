@@ -9,6 +9,7 @@ import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.SecurityPlan;
+import io.panal.kernel.system.KernelVersion;
 import io.panal.kernel.system.Priority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,7 +171,7 @@ public record RuntimeSpecification(
                 options.add(bind.readOnly() ? "ro" : "rw");
                 if (bind.readOnly()
                         && below == MountPlan.Below.SAME
-                        && KernelVersion.hasDeepReadOnly()
+                        && KernelVersion.ofHost().hasRecursiveReadOnly()
                         && !Files.isRegularFile(Path.of(bind.source()))) {
                     options.add("rro");
                 }

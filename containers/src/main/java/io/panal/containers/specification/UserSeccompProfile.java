@@ -2,6 +2,7 @@ package io.panal.containers.specification;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.text.Architectures;
+import io.panal.kernel.system.KernelVersion;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -117,6 +118,6 @@ final class UserSeccompProfile {
         if (!text.matches("[0-9]{1,5}\\.[0-9]{1,5}")) {
             throw refusal("invalid minKernel in the seccomp profile, expected a version such as 4.8: " + text);
         }
-        return KernelVersion.isSince(setting.kernel(), text);
+        return new KernelVersion(setting.kernel()).isAtLeast(text);
     }
 }

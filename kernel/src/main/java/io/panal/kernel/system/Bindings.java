@@ -9,6 +9,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
+import java.util.Optional;
 
 /// Binds libc functions so that `errno` can be read after a call.
 public final class Bindings {
@@ -18,6 +19,13 @@ public final class Bindings {
     private static final VarHandle ERRNO = STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
 
     private Bindings() {}
+
+    /// Returns why this host's C library is too old; empty if it has `mknodat`, the newest function that Panal binds.
+    public static Optional<String> findRefusal() {
+        return LIBC.find("mknodat").isPresent()
+                ? Optional.empty()
+                : Optional.of("the C library is too old: Panal needs glibc 2.33 or later");
+    }
 
     /// Binds a function. The first argument of each call is a segment of [#state].
     public static MethodHandle bind(String name, FunctionDescriptor shape) {

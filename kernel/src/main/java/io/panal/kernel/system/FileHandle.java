@@ -367,7 +367,7 @@ public final class FileHandle implements Closeable {
         try {
             return open(AT_FDCWD, bytes("/proc/self/fd"), O_PATH_CLOEXEC, 0);
         } catch (KernelException refused) {
-            throw new UncheckedIOException("Panal needs /proc and Linux 5.6 or later", refused);
+            throw new UncheckedIOException("Panal needs /proc and the system call openat2", refused);
         }
     }
 

@@ -18,7 +18,9 @@ public final class KernelException extends IOException {
     public static final int ENOTDIR = 20;
     public static final int EINVAL = 22;
     public static final int ENOSPC = 28;
+    public static final int ENOSYS = 38;
     public static final int ELOOP = 40;
+    public static final int EPROTONOSUPPORT = 93;
     public static final int EOPNOTSUPP = 95;
     public static final int EAFNOSUPPORT = 97;
     public static final int EADDRINUSE = 98;
@@ -61,6 +63,8 @@ public final class KernelException extends IOException {
             case EINVAL -> "invalid argument";
             case ENOSPC -> "no space left on device";
             case EDQUOT -> "disk quota exceeded";
+            case ENOSYS -> "this kernel lacks the system call, or a seccomp filter hides it";
+            case EPROTONOSUPPORT -> "this kernel lacks the protocol's module";
             case EOPNOTSUPP -> "not supported by this kernel";
             case EAFNOSUPPORT -> "this kernel does not support the address family";
             case EADDRINUSE -> "address or port already in use";

@@ -4,12 +4,12 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.Owner;
-import io.panal.containers.specification.KernelVersion;
 import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.host.HostConfig;
 import io.panal.core.model.ContainerSpec;
+import io.panal.kernel.system.KernelVersion;
 import io.panal.kernel.system.MountProbes;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
@@ -183,7 +183,7 @@ final class ContainerMounts {
     }
 
     private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
-        if (options.readOnlyForceRecursive() && !KernelVersion.hasDeepReadOnly()) {
+        if (options.readOnlyForceRecursive() && !KernelVersion.ofHost().hasRecursiveReadOnly()) {
             throw ContainersException.invalid(
                     "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
         }

@@ -187,10 +187,6 @@ public final class VolumeBackups {
             throw new IOException(
                     "the volume is no subvolume of btrfs: set its label io.panal.backup.by to pause or dump");
         }
-        if (method == Method.LIVE && Workplace.followsLinksEverywhere()) {
-            throw new IOException(
-                    "a live backup needs Linux 5.10 to keep restic inside the volume: set the label io.panal.backup.by to pause or dump");
-        }
         return method;
     }
 

@@ -225,10 +225,6 @@ public final class VolumeRestores {
     }
 
     private RepositorySeries.Found find(VolumeOrder.FromBackup source) throws IOException, InterruptedException {
-        if (Workplace.followsLinksEverywhere()) {
-            throw new IOException(
-                    "a restore needs Linux 5.10 to keep restic inside the volume: choose another node with --node");
-        }
         return new RepositorySeries(VolumeBackups.repository(source.repository()), setup)
                 .find(VolumeBackups.tag(source.volume()), source.snapshot());
     }

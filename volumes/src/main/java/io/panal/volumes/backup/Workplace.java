@@ -37,11 +37,6 @@ record Workplace(Path path, VolumeCommands commands) implements Closeable {
         return view;
     }
 
-    /// Linux before 5.10 passes over `nosymfollow`.
-    static boolean followsLinksEverywhere() {
-        return System.getProperty("os.version").matches("5\\.\\d\\..*");
-    }
-
     /// An interrupt does not prevent it.
     @Override
     public void close() throws IOException {

@@ -14,6 +14,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.images.outside.Proxies;
+import io.panal.kernel.system.KernelVersion;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
 import io.panal.node.host.ContainerNetworks;
@@ -136,6 +137,7 @@ public final class InfoCalls {
                     warnings.add(what);
                     node.withObjectProperty("Swarm").put("WaitsFor", what);
                 });
+        KernelVersion.ofHost().findWarning().ifPresent(warnings::add);
         warnings.addAll(networks.problems());
         proxies.ownProblem().ifPresent(warnings::add);
         if (warnings.isEmpty()) {
