@@ -6,7 +6,6 @@ import io.panal.containerd.tasks.CreateTaskRequest;
 import io.panal.containerd.tasks.KillRequest;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.plan.SecurityPlan;
@@ -15,9 +14,9 @@ import io.panal.containers.specification.HostFeatures;
 import io.panal.containers.specification.RuntimeProcess;
 import io.panal.containers.specification.RuntimeSpecification;
 import io.panal.containers.store.Accounts;
-import io.panal.containers.store.Containerd;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Loads and links the classes that the first container needs, without creating one. This takes several times as
@@ -34,13 +34,11 @@ final class ContainerWarmUp {
     private static final System.Logger LOG = System.getLogger(ContainerWarmUp.class.getName());
     private static final String NOBODY = "0".repeat(64);
 
-    private final Containerd containerd;
     private final ContainersSettings settings;
     private final StreamPump pump;
     private final HostFeatures host;
 
-    ContainerWarmUp(Containerd containerd, ContainersSettings settings, StreamPump pump, HostFeatures host) {
-        this.containerd = containerd;
+    ContainerWarmUp(ContainersSettings settings, StreamPump pump, HostFeatures host) {
         this.settings = settings;
         this.pump = pump;
         this.host = host;
@@ -49,9 +47,9 @@ final class ContainerWarmUp {
     void run() {
         try {
             write();
-            ask();
+            encodeRequests();
             print();
-        } catch (IOException | InterruptedException failed) {
+        } catch (IOException | UncheckedIOException | InterruptedException failed) {
             LOG.log(Level.DEBUG, "cannot finish warm-up", failed);
         }
     }
@@ -77,19 +75,19 @@ final class ContainerWarmUp {
         LOG.log(Level.DEBUG, () -> "warm-up bytes=%d".formatted(specification.length + kept.length + state.length));
     }
 
-    /// Sends requests about a container that does not exist. containerd refuses them.
-    private void ask() throws ContainersException {
-        var get = GetContainerRequest.newBuilder().setId(NOBODY).build();
-        Containerd.remove(() -> containerd.containers().get(get));
-        var mounts = MountsRequest.newBuilder()
-                .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setKey(NOBODY)
-                .build();
-        Containerd.remove(() -> containerd.snapshots().mounts(mounts));
-        var kill = KillRequest.newBuilder().setContainerId(NOBODY).build();
-        Containerd.remove(() -> containerd.tasks().kill(kill));
-        var create = CreateTaskRequest.newBuilder().setContainerId(NOBODY).build();
-        Containerd.remove(() -> containerd.tasks().create(create));
+    /// Encodes the requests that start a container, and sends none of them.
+    private static void encodeRequests() {
+        int bytes = Stream.of(
+                        GetContainerRequest.newBuilder().setId(NOBODY).build().toByteArray(),
+                        MountsRequest.newBuilder().setKey(NOBODY).build().toByteArray(),
+                        KillRequest.newBuilder().setContainerId(NOBODY).build().toByteArray(),
+                        CreateTaskRequest.newBuilder()
+                                .setContainerId(NOBODY)
+                                .build()
+                                .toByteArray())
+                .mapToInt(request -> request.length)
+                .sum();
+        LOG.log(Level.DEBUG, () -> "warm-up request_bytes=%d".formatted(bytes));
     }
 
     /// Sends a line through a pipe.

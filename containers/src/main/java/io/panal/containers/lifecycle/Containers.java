@@ -100,7 +100,7 @@ public final class Containers implements AutoCloseable {
         health.resume();
         fences.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
-        var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);
+        var rehearsal = new ContainerWarmUp(settings, pump, host);
         Thread.ofVirtual().name("containers-rehearsal").start(rehearsal::run);
     }
 
