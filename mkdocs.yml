@@ -117,6 +117,7 @@ nav:
       - Operations:
           - reference/packages.md
           - reference/kernels.md
+          - reference/selftest.md
           - reference/joining.md
           - reference/nodes.md
           - reference/what-if.md

@@ -88,6 +88,7 @@ class StrangersFilesTest {
                 .containsExactlyInAnyOrder(
                         "Accounts.java",
                         "LocalHost.java", // for FileHandle.inside
+                        "TestNode.java", // reaches the socket of a daemon that the self-test has started
                         "Machines.java", // for FileHandle.inside
                         "MountTargets.java", // compares a target in a container with /dev/shm
                         "SharedNamespaces.java"); // mounts /dev/shm for --ipc host

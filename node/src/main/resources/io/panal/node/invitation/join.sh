@@ -102,6 +102,7 @@ main() {
         say "Docker is on this host too and stays as it is; after export DOCKER_HOST=unix:///run/panal/docker.sock, docker speaks to Panal"
     say "this host is node $(uname -n) ($(ask info --format '{{.Swarm.NodeID}}')), a $is"
     [ "$role" != manager ] || [ "$is" = manager ] || say "to make it a manager, say on one: docker node promote $(uname -n)"
+    say "to prove that this server can run your services, type: sudo panal selftest"
 }
 
 # At the end, so that half of this text does nothing.

@@ -51,7 +51,8 @@ enum Check {
             case OVERLAY -> List.of(EXEC, SWARM);
             case PORT, HAPROXY -> List.of(RUN, SWARM);
             case STANDBY, RESTIC -> List.of(VOLUME, SWARM);
-            case KEEPALIVED, FENCE -> List.of(PORT);
+            case KEEPALIVED -> List.of(SWARM);
+            case FENCE -> List.of(PORT);
         };
     }
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /// Polls for the conditions of one check, and remembers the current one, so that a timeout can name it.
 final class CheckProgress {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final String REQUEST = "a response of the daemon";
 
     private volatile String step = REQUEST;

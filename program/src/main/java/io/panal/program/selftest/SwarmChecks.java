@@ -28,6 +28,7 @@ import javax.net.ssl.SSLContext;
 ///
 /// Only the manager has imported the image, so the worker's tasks also prove that nodes share images.
 record SwarmChecks(TestCluster cluster, CheckProgress progress) {
+    private static final int MANAGER_PORT = 2377;
     private static final int PUBLISHED_PORT = 8080;
     private static final int FENCED_PORT = 8081;
     private static final String HOST_NAME = "selftest.test";
@@ -128,8 +129,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
 
     void checkMovingAddress() throws IOException {
         String address = TestCluster.SUBNET + 100;
-        cluster.manager().panal("address add --detach", address);
-        awaitPage(address, PUBLISHED_PORT);
+        cluster.manager().panal("address add --detach --constraint node.role==manager", address);
+        progress.await("the manager to take the address", () -> acceptsConnections(address, MANAGER_PORT));
     }
 
     /// Kills the worker's daemon, because a fence must hold without it, and then shortens the task's lease.
@@ -146,7 +147,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         progress.await("the task to be idle", () -> Files.readAllLines(members).size() == 1);
         Path process = Path.of("/proc", Files.readString(members).strip());
         LeaseExpiry.expireNetwork(new NetworkNamespace(process.resolve("ns/net")));
-        progress.await("the kernel to cut the task's network", () -> !acceptsConnections(worker, FENCED_PORT));
+        progress.await(
+                "the kernel to cut the task's network", () -> !acceptsConnections(worker.address(), FENCED_PORT));
         if (!Files.exists(process)) {
             throw new IOException("the task's network was not cut before its process ended");
         }
@@ -195,8 +197,8 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         });
     }
 
-    private boolean acceptsConnections(TestNode node, int port) {
-        try (Socket socket = cluster.connect(node.address(), port)) {
+    private boolean acceptsConnections(String address, int port) {
+        try (Socket socket = cluster.connect(address, port)) {
             return socket.isConnected();
         } catch (IOException _) {
             return false;

@@ -1,0 +1,132 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.containers.fence.Freezer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `panal selftest` on this host. The suite `kernels` runs it on others.
+@Timeout(600)
+class SelfTestIT {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void allChecksPassAndLeaveNothingBehind() throws Exception {
+        Process process = start("--format", "json");
+        Path run = awaitRun();
+
+        JsonObject report = JsonObject.of(Json.read(process.getInputStream().readAllBytes()));
+
+        assertThat(report.trees("Checks"))
+                .hasSize(16)
+                .allMatch(check -> check.text("Status").equals("ok"));
+        assertThat(process.waitFor()).isZero();
+        assertThat(findLeftovers(run)).isEmpty();
+    }
+
+    /// Under cgroup v1, a frozen container survives SIGKILL.
+    @ParameterizedTest
+    @CsvSource({"INT, 130", "KILL, 137"})
+    void aSignalLeavesNothingBehindEvenWithAFrozenContainer(String signal, int exitCode) throws Exception {
+        Process process = start();
+        Path run = awaitRun();
+        Path ticks = run.resolve("node-1/data/volumes/idle/_data/ticks");
+        Eventually.holds("a running container", () -> ticks, Files::exists);
+        Freezer.of("/" + run.getFileName()).freeze();
+        assertThat(findLeftovers(run)).contains("/sys/fs/cgroup", "java");
+
+        Commands.run("kill", "-" + signal, Long.toString(process.pid())).must();
+
+        assertThat(process.waitFor()).isEqualTo(exitCode);
+        if (signal.equals("KILL")) {
+            Eventually.is("the leftovers", "", () -> findLeftovers(run));
+        }
+        assertThat(findLeftovers(run)).isEmpty();
+    }
+
+    @Test
+    void aBrokenProgramFailsItsCheckWithARemedyAndSkipsThoseThatNeedIt() throws Exception {
+        Files.createSymbolicLink(directory.resolve("containerd"), Path.of("/bin/false"));
+
+        Ran ran = Commands.run(Map.of("PATH", directory + ":" + System.getenv("PATH")), command("exec"));
+
+        assertThat(ran.status()).isEqualTo(1);
+        assertThat(ran.out())
+                .containsPattern("daemon +FAILED .*containerd.*\n +remedy: ")
+                .containsPattern("exec +skipped +needs the check run")
+                .contains("0 ok, 1 failed, 2 skipped");
+    }
+
+    @Test
+    void itRemovesWhatAPowerCutHasLeftButNotARunBesideIt() throws Exception {
+        Process neighbour = start("pause");
+        awaitRun();
+        Path stale = directory.resolve("panal-selftest-stale1");
+        Commands.run("mkdir", "-m", "700", stale.toString()).must();
+        Files.createFile(stale.resolve("lock"));
+
+        Commands.run(Map.of(), command("daemon")).must();
+
+        assertThat(neighbour.waitFor()).isZero();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            volumes              | the checks are daemon, run,
+            --format=yaml        | it must be table or json
+            --timeout=0s         | it must be a positive duration
+            --directory=/missing | there is no such directory
+            """)
+    void badInputIsRefusedBeforeAnythingStarts(String argument, String message) throws Exception {
+        Ran ran = Commands.run(Map.of(), command(argument));
+
+        assertThat(ran.status()).isNotZero();
+        assertThat(ran.err()).contains(message);
+        assertThat(ran.out()).isEmpty();
+    }
+
+    /// A test in the background would pass on an ignored SIGINT.
+    private List<String> command(String... arguments) throws IOException {
+        List<String> words = new ArrayList<>(
+                List.of("env", "--default-signal=INT", Distribution.launcher().toString()));
+        words.addAll(List.of("selftest", "--timeout=3m", "--directory=" + directory));
+        words.addAll(List.of(arguments));
+        return words;
+    }
+
+    private Process start(String... arguments) throws IOException {
+        return new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
+    }
+
+    private Path awaitRun() {
+        return Eventually.holds("the run's directory", directory.toFile()::listFiles, runs -> runs.length == 1)[0]
+                .toPath();
+    }
+
+    /// Lists the files, cgroups, mounts and processes of a run.
+    private static String findLeftovers(Path run) {
+        String script = """
+                name=${RUN##*/}
+                ls -d "$RUN" /sys/fs/cgroup/"$name" /sys/fs/cgroup/*/"$name"
+                grep -l "$name" /proc/[0-9]*/mountinfo /proc/[0-9]*/cgroup
+                pgrep -l -f "$name"
+                """;
+        return Commands.run(Map.of("RUN", run.toString()), List.of("sh", "-c", script))
+                .out()
+                .strip();
+    }
+}
