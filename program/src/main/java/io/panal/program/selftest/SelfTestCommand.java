@@ -6,6 +6,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
+import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.Interrupts;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
@@ -38,8 +39,9 @@ public final class SelfTestCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --directory string   Directory whose file system is tested (default: the daemon's data root)
             --format string   "table" or "json" (default "table")
-            --timeout duration   Time limit of each check (default 30s)
+            --timeout duration   Time limit of each check (default 1m)
             """;
+    private static final long NODE_MEMORY_MEBIBYTES = 300;
     private static final int LOG_LINES_MAX = 8;
     private static final int INTERRUPTED = 130;
 
@@ -58,15 +60,16 @@ public final class SelfTestCommand implements Subcommand.Action {
         if (!Set.of("table", "json").contains(format)) {
             throw arguments.invalid("format", format, "it must be table or json");
         }
-        String limit = arguments.text("timeout", "30s");
+        String limit = arguments.text("timeout", "1m");
         Duration timeout = Durations.parse(limit)
                 .filter(Duration::isPositive)
-                .orElseThrow(() -> arguments.invalid("timeout", limit, "it must be a positive duration, such as 2m"));
+                .orElseThrow(() -> arguments.invalid("timeout", limit, "it must be a positive duration, such as 5m"));
         if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
             throw CommandFailure.because(
                     "the self-test creates namespaces, which only root may do: sudo panal selftest");
         }
         Path directory = chooseDirectory(arguments);
+        requireMemory(countNodes(checks) * NODE_MEMORY_MEBIBYTES);
         var report = new SelfTestReport(session.out(), format.equals("json"), directory);
         report.printHeader();
         Optional<TestCluster> started = startCluster(directory, checks, report);
@@ -80,11 +83,25 @@ public final class SelfTestCommand implements Subcommand.Action {
         return report.hasPassed() ? 0 : 1;
     }
 
+    private static int countNodes(Set<Check> checks) {
+        return checks.contains(Check.SWARM) ? 2 : 1;
+    }
+
+    /// Refuses to start on a server whose services the test would push out of memory.
+    private static void requireMemory(long mebibytes) throws CommandFailure, IOException {
+        long available = new CgroupShares().memoryOfHost().left() >> 20;
+        if (available < mebibytes) {
+            throw CommandFailure.because(
+                    "the self-test needs %d MiB of memory, and only %d are available: drain this node, or stop some containers"
+                            .formatted(mebibytes, available));
+        }
+    }
+
     /// Starts the nodes. If that fails, it reports the check `daemon` as failed, and returns nothing.
     private static Optional<TestCluster> startCluster(Path directory, Set<Check> checks, SelfTestReport report) {
         Path launcher = Path.of(Objects.requireNonNullElse(System.getenv("PANAL_HOME"), ""), "panal");
         try {
-            return Optional.of(TestCluster.start(directory, launcher, checks.contains(Check.SWARM) ? 2 : 1));
+            return Optional.of(TestCluster.start(directory, launcher, countNodes(checks)));
         } catch (IOException failure) {
             for (Check check : checks) {
                 report.add(

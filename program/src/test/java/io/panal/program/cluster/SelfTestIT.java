@@ -84,6 +84,21 @@ class SelfTestIT {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @Test
+    void itDoesNotStartOnAServerThatIsShortOfMemory() throws Exception {
+        String facts = Files.readString(Path.of("/proc/meminfo"));
+        Path file = directory.resolve("meminfo");
+        Files.writeString(file, facts.replaceFirst("MemAvailable:.*", "MemAvailable: 204800 kB"));
+        String script = "mount --bind \"$0\" /proc/meminfo && mount -t tmpfs none /sys/fs/cgroup && exec \"$@\"";
+        List<String> words = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, file.toString()));
+        words.addAll(command());
+
+        Ran ran = Commands.run(Map.of(), words);
+
+        assertThat(ran.status()).isEqualTo(1);
+        assertThat(ran.err()).contains("needs 600 MiB of memory, and only 200 are available");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             volumes              | the checks are daemon, run,
