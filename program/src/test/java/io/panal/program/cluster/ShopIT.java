@@ -17,6 +17,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShopIT {
+    /// Limits the failed writes in one change of the primary. The client pauses for 0.3 s after each, so this is an
+    /// outage of at least 6 s; without a handover, Patroni waits for 20 s.
+    private static final int FAILURES_PER_HANDOVER_MAX = 20;
+
     private ApplicationSwarm swarm;
     private CountingClient client;
     private String address;
@@ -60,6 +64,13 @@ class ShopIT {
                 .toList();
     }
 
+    /// Returns PostgreSQL's timeline, which each new primary increments.
+    private int timeline() {
+        String query = "psql -Atc 'select left(pg_walfile_name(pg_current_wal_lsn()), 8)'";
+        String digits = inMember(nodesWith("primary").getFirst(), query).must();
+        return Integer.parseInt(digits, 16);
+    }
+
     private void awaitMembers() {
         Eventually.asserted(() -> {
             assertThat(swarm.nodesOf("postgres_etcd")).hasSize(3);
@@ -80,9 +91,15 @@ class ShopIT {
     @Test
     @Order(1)
     void thePrimaryHandsItsRoleOverInAnUpdate() {
-        assertThat(client.during("an update", () -> swarm.panal("service update -q --force postgres_db")))
-                .allMatch(failure -> failure.contains("Try again"));
+        int before = timeline();
 
+        List<String> failures = client.during("an update", () -> swarm.panal("service update -q --force postgres_db"));
+
+        int handovers = timeline() - before;
+        assertThat(handovers).as("changes of the primary").isBetween(1, 3);
+        assertThat(failures)
+                .hasSizeLessThanOrEqualTo(handovers * FAILURES_PER_HANDOVER_MAX)
+                .allMatch(failure -> failure.contains("Try again"));
         assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said())
                 .contains("demoting myself");
         awaitMembers();
@@ -98,6 +115,7 @@ class ShopIT {
                     swarm.panal("node update --availability active one");
                     awaitMembers();
                 }))
+                .hasSizeLessThanOrEqualTo(FAILURES_PER_HANDOVER_MAX)
                 .filteredOn(failure -> !failure.contains("Try again"))
                 .as("a request may be under way when the address moves")
                 .hasSizeLessThan(2);
