@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Compares releases, so that nodes of different releases can work in one swarm during an upgrade.
 public final class Release {
     /// The release of this program.
-    public static final String CURRENT = "0.3.0";
+    public static final String CURRENT = "0.3.1";
 
     /// Whether values of a class can contain anything newer than the first release. Most cannot, and need no
     /// search.
