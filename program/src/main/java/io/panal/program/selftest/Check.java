@@ -67,7 +67,7 @@ enum Check {
             case DAEMON ->
                 "run `panal doctor`, which names missing programs and kernel modules; inside a container, Panal needs all privileges";
             case RUN ->
-                "put the data root on ext4, XFS or btrfs with free space and without noexec; `panal doctor` checks overlayfs, cgroups and runc";
+                "run `panal doctor`, which checks runc, cgroups, overlayfs and nf_tables; the data root must be on ext4, XFS or btrfs";
             case EXEC -> "upgrade runc and containerd, and look for denials of AppArmor or SELinux in `journalctl -k`";
             case BUILD, VOLUME, COPY ->
                 "put the data root on ext4, XFS or btrfs with free space; if it is there already, upgrade Panal and the kernel";
@@ -77,7 +77,7 @@ enum Check {
                 "make sure that the clock is right, and that the disk takes writes; `panal doctor` checks both";
             case OVERLAY -> MODULES.formatted("vxlan bridge veth nft_nat nft_numgen");
             case PORT -> MODULES.formatted("vxlan nf_conntrack nft_ct nft_nat nft_masq nft_fib_inet nft_numgen");
-            case STANDBY -> "put the data root on ext4, XFS or btrfs, and free a tenth of that disk";
+            case STANDBY -> "put the data root on ext4, XFS or btrfs, and free some space there";
             case RESTIC -> "install restic 0.14 or later: apt-get install --reinstall restic";
             case HAPROXY -> "install HAProxy 2.6 or later, with Lua and OpenSSL: apt-get install --reinstall haproxy";
             case KEEPALIVED -> "install keepalived 2.2 or later: apt-get install --reinstall keepalived";

@@ -25,6 +25,9 @@ final class ProbeImage {
     /// The content of the image's file `/data/seed`, and of all other files and pages that the checks compare.
     static final String CONTENT = "panal-" + UUID.randomUUID();
 
+    /// Comes before the search path, where a version manager may have put a script.
+    private static final Path SYSTEM_PERL = Path.of("/usr/bin/perl");
+
     private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
 
     private ProbeImage() {}
@@ -36,11 +39,7 @@ final class ProbeImage {
 
     /// Returns the image's root file system as a tar archive.
     static byte[] packRoot() throws IOException {
-        Path perl = Stream.of(Path.of("/usr/bin/perl"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .or(() -> TestCluster.findProgram("perl"))
-                .orElseThrow(() -> new IOException("the test's image is made of the server's Perl: install perl"));
+        Path perl = Files.isExecutable(SYSTEM_PERL) ? SYSTEM_PERL : ServerRequirements.requireProgram("perl");
         Map<String, byte[]> files = new TreeMap<>();
         files.put("bin/perl", Files.readAllBytes(perl));
         files.put("probe", TestCluster.readResource("probe.pl").getBytes(UTF_8));

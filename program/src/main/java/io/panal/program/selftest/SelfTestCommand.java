@@ -6,7 +6,6 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
-import io.panal.kernel.system.CgroupShares;
 import io.panal.kernel.system.Interrupts;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
@@ -26,7 +25,7 @@ public final class SelfTestCommand implements Subcommand.Action {
     private static final String SUMMARY = """
             Prove that this server can run Panal, on a temporary swarm beside its services
 
-            It needs root, but neither a registry nor a running daemon. A check runs with its prerequisites.
+            It needs root, but neither a registry nor a running daemon. Checks run in parallel, after their prerequisites.
 
             Checks:
               daemon run exec build volume copy memory pause
@@ -41,9 +40,10 @@ public final class SelfTestCommand implements Subcommand.Action {
             --format string   "table" or "json" (default "table")
             --timeout duration   Time limit of each check (default 1m)
             """;
-    private static final long NODE_MEMORY_MEBIBYTES = 300;
     private static final int LOG_LINES_MAX = 8;
     private static final int INTERRUPTED = 130;
+
+    private Optional<TestCluster> running = Optional.empty();
 
     private SelfTestCommand() {}
 
@@ -64,18 +64,13 @@ public final class SelfTestCommand implements Subcommand.Action {
         Duration timeout = Durations.parse(limit)
                 .filter(Duration::isPositive)
                 .orElseThrow(() -> arguments.invalid("timeout", limit, "it must be a positive duration, such as 5m"));
-        if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
-            throw CommandFailure.because(
-                    "the self-test creates namespaces, which only root may do: sudo panal selftest");
-        }
-        Path directory = chooseDirectory(arguments);
-        requireMemory(countNodes(checks) * NODE_MEMORY_MEBIBYTES);
+        Path directory = validateServer(arguments, checks);
         var report = new SelfTestReport(session.out(), format.equals("json"), directory);
         report.printHeader();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtSignal(session)));
         Optional<TestCluster> started = startCluster(directory, checks, report);
         if (started.isPresent()) {
             try (TestCluster cluster = started.get()) {
-                Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAtSignal(cluster, session)));
                 runChecks(cluster, checks, timeout, report);
             }
         }
@@ -87,21 +82,29 @@ public final class SelfTestCommand implements Subcommand.Action {
         return checks.contains(Check.SWARM) ? 2 : 1;
     }
 
-    /// Refuses to start on a server whose services the test would push out of memory.
-    private static void requireMemory(long mebibytes) throws CommandFailure, IOException {
-        long available = new CgroupShares().memoryOfHost().left() >> 20;
-        if (available < mebibytes) {
-            throw CommandFailure.because(
-                    "the self-test needs %d MiB of memory, and only %d are available: drain this node, or stop some containers"
-                            .formatted(mebibytes, available));
+    /// Returns the directory for the nodes' data, if the server has all that the checks need.
+    private static Path validateServer(Arguments arguments, Set<Check> checks) throws CommandFailure, IOException {
+        ServerRequirements.requireRoot();
+        ServerRequirements.requireMemory(countNodes(checks));
+        if (checks.contains(Check.RUN)) {
+            ServerRequirements.requireProgram("perl");
         }
+        for (Check check : checks) {
+            // A check that the user has named must not pass by being skipped.
+            if (check.needsProgram() && arguments.operands().contains(check.label())) {
+                ServerRequirements.requireProgram(check.label());
+            }
+        }
+        return ServerRequirements.requireDirectory(
+                arguments.has("directory") ? Path.of(arguments.text("directory")) : findDataRoot());
     }
 
     /// Starts the nodes. If that fails, it reports the check `daemon` as failed, and returns nothing.
-    private static Optional<TestCluster> startCluster(Path directory, Set<Check> checks, SelfTestReport report) {
+    private synchronized Optional<TestCluster> startCluster(Path directory, Set<Check> checks, SelfTestReport report) {
         Path launcher = Path.of(Objects.requireNonNullElse(System.getenv("PANAL_HOME"), ""), "panal");
         try {
-            return Optional.of(TestCluster.start(directory, launcher, countNodes(checks)));
+            running = Optional.of(TestCluster.start(directory, launcher, countNodes(checks)));
+            return running;
         } catch (IOException failure) {
             for (Check check : checks) {
                 report.add(
@@ -131,10 +134,13 @@ public final class SelfTestCommand implements Subcommand.Action {
         }
     }
 
-    private static void closeAtSignal(TestCluster cluster, Session session) {
+    private synchronized void closeAtSignal(Session session) {
+        if (running.isEmpty()) {
+            return;
+        }
         session.err().println("\nInterrupted: removing the test's nodes.");
         try {
-            cluster.close();
+            running.get().close();
         } catch (IOException failure) {
             session.err().println(failure.getMessage());
         }
@@ -159,21 +165,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         return checks;
     }
 
-    /// Returns `--directory`, or else the daemon's data root; before its first start, the nearest existing parent.
-    private static Path chooseDirectory(Arguments arguments) throws CommandFailure, IOException {
-        Path directory = arguments.has("directory") ? Path.of(arguments.text("directory")) : findDataRoot();
-        if (!Files.isDirectory(directory)) {
-            throw arguments.invalid("directory", directory.toString(), "there is no such directory");
-        }
-        Path real = directory.toRealPath();
-        if (real.startsWith("/run")
-                || real.startsWith("/etc/panal")
-                || real.toString().contains("\n")) {
-            throw arguments.invalid("directory", real.toString(), "the test's nodes cannot see it; choose another");
-        }
-        return real;
-    }
-
+    /// Returns the daemon's data root; before its first start, the nearest existing parent.
     private static Path findDataRoot() throws IOException {
         Configuration configuration = new Configuration.Asked(Map.of(), Optional.empty()).read();
         Path directory = Path.of(configuration.text("data-root").orElse("/var/lib/panal"))

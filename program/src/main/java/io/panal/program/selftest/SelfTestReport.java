@@ -100,9 +100,10 @@ final class SelfTestReport {
                 count(CheckResult.Status.OK),
                 count(CheckResult.Status.FAILED),
                 count(CheckResult.Status.SKIPPED));
-        if (!hasPassed()) {
-            out.println("If a remedy does not help, report a bug with this output.");
-        }
+        out.println(
+                hasPassed()
+                        ? "`panal doctor` checks what this test cannot see: the firewall, unsafe versions, and your swarm."
+                        : "If a remedy does not help, report a bug with this output.");
     }
 
     private static JsonObject toJson(CheckResult result) {

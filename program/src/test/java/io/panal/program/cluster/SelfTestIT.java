@@ -99,12 +99,25 @@ class SelfTestIT {
         assertThat(ran.err()).contains("needs 600 MiB of memory, and only 200 are available");
     }
 
+    @Test
+    void aNamedCheckIsNotSkippedForLackOfItsProgram() throws Exception {
+        String script = "for file in $(which -a restic); do mount --bind /dev/null $file; done; exec \"$@\"";
+        List<String> words = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, "sh"));
+        words.addAll(command("restic"));
+
+        Ran ran = Commands.run(Map.of(), words);
+
+        assertThat(ran.status()).isEqualTo(1);
+        assertThat(ran.err()).contains("apt-get install restic");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             volumes              | the checks are daemon, run,
             --format=yaml        | it must be table or json
             --timeout=0s         | it must be a positive duration
             --directory=/missing | there is no such directory
+            --directory=/proc    | choose another --directory
             """)
     void badInputIsRefusedBeforeAnythingStarts(String argument, String message) throws Exception {
         Ran ran = Commands.run(Map.of(), command(argument));

@@ -1,0 +1,65 @@
+package io.panal.program.selftest;
+
+import io.panal.client.session.CommandFailure;
+import io.panal.kernel.system.CgroupShares;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Refuses a self-test that cannot start, or that would take memory or disk space from running services.
+final class ServerRequirements {
+    private static final long NODE_MEMORY_MEBIBYTES = 300;
+    private static final long DISK_MEBIBYTES = 256;
+
+    private ServerRequirements() {}
+
+    static void requireRoot() throws CommandFailure, IOException {
+        if (!Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
+            throw CommandFailure.because(
+                    "the self-test creates namespaces, which only root may do: sudo panal selftest");
+        }
+    }
+
+    /// Returns the path of a program whose Debian package has the same name.
+    static Path requireProgram(String name) throws IOException {
+        return TestCluster.findProgram(name)
+                .orElseThrow(() -> new IOException("the self-test needs %1$s: apt-get install %1$s".formatted(name)));
+    }
+
+    static void requireMemory(int nodeCount) throws CommandFailure, IOException {
+        long needed = nodeCount * NODE_MEMORY_MEBIBYTES;
+        long available = new CgroupShares().memoryOfHost().left() >> 20;
+        if (available < needed) {
+            throw CommandFailure.because(
+                    "the self-test needs %d MiB of memory, and only %d are available: drain this node, or stop some containers"
+                            .formatted(needed, available));
+        }
+    }
+
+    /// Returns the real path of a directory that can hold the nodes' data.
+    static Path requireDirectory(Path directory) throws CommandFailure, IOException {
+        if (!Files.isDirectory(directory)) {
+            throw refuse(directory, "there is no such directory");
+        }
+        Path real = directory.toRealPath();
+        if (real.startsWith("/run") || real.startsWith("/etc/panal")) {
+            throw refuse(real, "the test's nodes cannot see it");
+        }
+        if (real.toString().matches("(?s).*[,:\n].*")) {
+            throw refuse(real, "overlayfs takes no path with a comma, a colon or a line break");
+        }
+        if (!Files.isWritable(real)) {
+            throw refuse(real, "it is read-only");
+        }
+        long free = real.toFile().getUsableSpace() >> 20;
+        if (free < DISK_MEBIBYTES) {
+            throw refuse(real, "it has %d MiB of free space, and needs %d".formatted(free, DISK_MEBIBYTES));
+        }
+        return real;
+    }
+
+    private static CommandFailure refuse(Path directory, String reason) {
+        return CommandFailure.because("the self-test cannot use %s: %s. Fix that, or choose another --directory"
+                .formatted(directory, reason));
+    }
+}
