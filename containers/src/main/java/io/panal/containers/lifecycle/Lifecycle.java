@@ -147,8 +147,8 @@ final class Lifecycle {
     /// @return the process id
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
-        // These files follow from the plan and are never flushed, so a power failure may have emptied them.
-        HostFiles.write(
+        // These files follow from the plan and are not flushed, so a power failure may have emptied them.
+        HostFiles.repair(
                 container.directory,
                 container.plan().host(),
                 settings.defaults().resolvers());

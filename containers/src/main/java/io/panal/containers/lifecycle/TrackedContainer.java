@@ -170,7 +170,7 @@ final class TrackedContainer {
             // containerd tells the next daemon of a pause, and a flush would prolong each pause for a backup.
             if (!next.differsOnlyInPause(record)) {
                 new DurableFile(directory.resolve(STATE))
-                        .write(JsonMapper.shared().writeValueAsBytes(next));
+                        .writeSmallJson(JsonMapper.shared().writeValueAsBytes(next));
             }
         } finally {
             if (begins) {

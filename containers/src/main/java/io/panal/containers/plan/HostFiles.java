@@ -1,8 +1,11 @@
 package io.panal.containers.plan;
 
+import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +24,7 @@ public final class HostFiles {
     /// `--dns-search .` disables all search domains, including those of the host.
     private static final List<String> NO_SEARCH = List.of(".");
 
+    private static final String RESOLVERS = "resolv.conf";
     private static final Path HOST_HOSTS = Path.of("/etc/hosts");
 
     private static final String USUAL_HOSTS = """
@@ -38,9 +42,39 @@ public final class HostFiles {
     ///
     /// @param host a file in the form of `resolv.conf`, which provides what the plan does not define
     public static void write(Path directory, HostPlan plan, Path host) throws IOException {
+        writeNames(directory, plan);
+        Path file = directory.resolve(RESOLVERS);
+        String text = resolvers(plan.names(), host);
+        boolean isChange = Files.exists(file) && !hasContent(file, text);
+        writeIfChanged(file, text);
+        if (isChange) {
+            // Otherwise a power failure could bring the previous content back, which would pass for a user's edit.
+            DurableFile.flush(file);
+        }
+    }
+
+    /// Writes the files again before a start, because a power failure may have emptied them. A `resolv.conf` that
+    /// still has content stays, because its user may have edited it.
+    public static void repair(Path directory, HostPlan plan, Path host) throws IOException {
+        writeNames(directory, plan);
+        Path file = directory.resolve(RESOLVERS);
+        if (isLost(file)) {
+            Files.writeString(file, resolvers(plan.names(), host));
+        }
+    }
+
+    /// Returns whether a file is missing or empty, or begins with the zeros of a block that was never written.
+    private static boolean isLost(Path file) throws IOException {
+        try (InputStream content = Files.newInputStream(file)) {
+            return content.read() <= 0;
+        } catch (NoSuchFileException _) {
+            return true;
+        }
+    }
+
+    private static void writeNames(Path directory, HostPlan plan) throws IOException {
         writeIfChanged(directory.resolve("hostname"), plan.names().hostname() + "\n");
         writeIfChanged(directory.resolve("hosts"), hosts(plan));
-        writeIfChanged(directory.resolve("resolv.conf"), resolvers(plan.names(), host));
     }
 
     private static void writeIfChanged(Path file, String text) throws IOException {

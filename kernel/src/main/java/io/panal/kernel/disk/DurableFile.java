@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.zip.CRC32C;
 /// @param path the path of the file; a missing directory is created
 public record DurableFile(Path path) {
     private static final int MAGIC = 0x504e4c31;
+    private static final int SECTOR_BYTES = 512;
     private static final int HEADER_BYTES = 12;
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -31,6 +33,24 @@ public record DurableFile(Path path) {
     public void write(byte[] content) throws IOException {
         replace(content);
         flush(directory());
+    }
+
+    /// Replaces a small JSON document, also on a full disk.
+    ///
+    /// If there is no room for a second file, it overwrites the first sector of the existing one, padded with
+    blanks.
+    /// That needs no new block, except on a copy-on-write file system, and a disk writes one sector atomically.
+    public void writeSmallJson(byte[] json) throws IOException {
+        try {
+            write(json);
+        } catch (IOException failure) {
+            if (json.length > SECTOR_BYTES || !Files.isRegularFile(path) || Files.size(path) > SECTOR_BYTES) {
+                throw failure;
+            }
+            byte[] sector = Arrays.copyOf(json, SECTOR_BYTES);
+            Arrays.fill(sector, json.length, SECTOR_BYTES, (byte) ' ');
+            Files.write(path, sector, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        }
     }
 
     /// Replaces the content, but leaves the [#flush] of the directory to a caller that changes more in it. Until
@@ -122,9 +142,9 @@ public record DurableFile(Path path) {
         return (int) sum.getValue();
     }
 
-    /// Makes the names in a directory survive a power failure.
-    public static void flush(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    /// Makes the names in a directory, or the content of a file, survive a power failure.
+    public static void flush(Path file) throws IOException {
+        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

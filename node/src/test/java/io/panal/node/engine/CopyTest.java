@@ -41,6 +41,16 @@ class CopyTest extends OnOneEngine {
     }
 
     @Test
+    void anEditedResolverFileSurvivesAStartAndAnEmptiedOneIsWrittenAgain() throws Exception {
+        String edit = "cd /etc; cat resolv.conf; grep -q edited resolv.conf && : >resolv.conf || echo edited >resolv.conf";
+        String original = docker("run", "--name", "resolver", "--network", "none", "busybox", "sh", "-c", edit);
+
+        assertThat(docker("start", "-a", "resolver")).isEqualTo("edited\n");
+        assertThat(docker("start", "-a", "resolver")).contains("nameserver").isEqualTo(original);
+        docker("rm", "resolver");
+    }
+
+    @Test
     void aFileWithTwoNamesIsCopiedOnceAndTheRootKeepsItsName() throws Exception {
         docker("run", "--name", "twins", "busybox", "sh", "-c", "mkdir /two; echo a >/two/a; ln /two/a /two/b");
 
