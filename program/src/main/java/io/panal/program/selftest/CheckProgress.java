@@ -9,7 +9,12 @@ final class CheckProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final String REQUEST = "a response of the daemon";
 
+    private final TestCluster cluster;
     private volatile String step = REQUEST;
+
+    CheckProgress(TestCluster cluster) {
+        this.cluster = cluster;
+    }
 
     /// A condition that may become true later.
     interface Condition {
@@ -23,6 +28,9 @@ final class CheckProgress {
     void await(String subject, Condition condition) throws IOException {
         step = subject;
         while (!evaluate(subject, condition)) {
+            if (!cluster.isAlive()) {
+                throw new IOException("the test's nodes have ended");
+            }
             Interrupts.runOrFail(() -> Thread.sleep(POLL_INTERVAL), "the check has timed out");
         }
         step = REQUEST;

@@ -66,7 +66,7 @@ final class CheckRunner {
     }
 
     private CheckResult runWithTimeout(Check check) throws InterruptedException {
-        var progress = new CheckProgress();
+        var progress = new CheckProgress(cluster);
         Stopwatch stopwatch = Stopwatch.started();
         FutureTask<CheckResult> attempt = new FutureTask<>(() -> {
             run(check, progress);

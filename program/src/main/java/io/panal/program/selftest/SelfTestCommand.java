@@ -125,6 +125,9 @@ public final class SelfTestCommand implements Subcommand.Action {
             if (cluster.isClosing()) {
                 throw CommandFailure.exiting(INTERRUPTED, "");
             }
+            if (!cluster.isAlive()) {
+                throw CommandFailure.because("another process has killed the self-test's nodes: run it again");
+            }
             report.add(result);
         }
         if (!report.hasPassed()) {

@@ -148,12 +148,19 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         Path process = Path.of("/proc", Files.readString(members).strip());
         LeaseExpiry.expireNetwork(new NetworkNamespace(process.resolve("ns/net")));
         progress.await(
-                "the kernel to cut the task's network", () -> !acceptsConnections(worker.address(), FENCED_PORT));
+                "the kernel to cut the task's network", () -> isOnlyFencedPortSilent(worker.address()));
         if (!Files.exists(process)) {
             throw new IOException("the task's network was not cut before its process ended");
         }
         LeaseExpiry.expireProcesses(worker.execRoot());
         progress.await("the watcher to kill the task", () -> !Files.exists(process));
+    }
+
+    /// Tries the unfenced port too, so that a busy server or a broken network does not pass for a fence.
+    private boolean isOnlyFencedPortSilent(String address) {
+        return !acceptsConnections(address, FENCED_PORT)
+                && acceptsConnections(address, PUBLISHED_PORT)
+                && !acceptsConnections(address, FENCED_PORT);
     }
 
     private static String placeOn(TestNode node) {

@@ -53,13 +53,20 @@ final class TestCluster implements AutoCloseable {
     /// @param launcher the program `panal`
     /// @throws IOException if the server refuses the directory, the namespaces or the network devices
     static TestCluster start(Path parent, Path launcher, int nodeCount) throws IOException {
+        return awaitReady(startSupervisor(parent, launcher, nodeCount), nodeCount);
+    }
+
+    private static Process startSupervisor(Path parent, Path launcher, int nodeCount) throws IOException {
         List<String> command = new ArrayList<>(List.of("setsid", "--wait", "unshare", "--net", "--", "sh", "-c"));
         command.addAll(List.of(readResource("sandbox.sh"), "panal-selftest", parent.toString()));
         command.addAll(List.of(readResource("node.sh"), launcher.toString(), Integer.toString(nodeCount)));
         var builder = new ProcessBuilder(command).redirectErrorStream(true).directory(new File("/"));
         builder.environment().clear();
         builder.environment().putAll(Map.of("PATH", SEARCH_PATH, "JAVA_HOME", System.getProperty("java.home")));
-        Process supervisor = builder.start();
+        return builder.start();
+    }
+
+    private static TestCluster awaitReady(Process supervisor, int nodeCount) throws IOException {
         BufferedReader output = supervisor.inputReader(UTF_8);
         List<String> errors = new ArrayList<>();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -120,15 +127,28 @@ final class TestCluster implements AutoCloseable {
         return isClosing;
     }
 
+    /// Returns whether the nodes still exist. They end with their supervisor.
+    boolean isAlive() {
+        return supervisor.isAlive();
+    }
+
+    /// Lets a supervisor clean up, and returns whether it has ended in time.
+    private static boolean stop(Process supervisor) throws IOException {
+        supervisor.getOutputStream().close();
+        return Interrupts.callOrFail(() -> supervisor.waitFor(CLEANUP_TIMEOUT), "cleanup was interrupted");
+    }
+
     /// Removes the nodes, and waits until they are gone. Idempotent and thread-safe.
     ///
     /// @throws IOException if something remains
     @Override
     public synchronized void close() throws IOException {
         isClosing = true;
-        supervisor.getOutputStream().close();
-        boolean hasEnded = Interrupts.callOrFail(() -> supervisor.waitFor(CLEANUP_TIMEOUT), "cleanup was interrupted");
-        if (!hasEnded || Files.exists(directory)) {
+        if (stop(supervisor) && Files.exists(directory)) {
+            // The supervisor was killed. Another one, without nodes, removes what it has left.
+            boolean _ = stop(startSupervisor(directory.resolveSibling(""), Path.of("/bin/false"), 0));
+        }
+        if (Files.exists(directory)) {
             throw new IOException("could not remove %s; the next `panal selftest` tries again".formatted(directory));
         }
     }

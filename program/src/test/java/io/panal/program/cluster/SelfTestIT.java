@@ -43,9 +43,7 @@ class SelfTestIT {
     void aSignalLeavesNothingBehindEvenWithAFrozenContainer(String signal, int exitCode) throws Exception {
         Process process = start();
         Path run = awaitRun();
-        Path ticks = run.resolve("node-1/data/volumes/idle/_data/ticks");
-        Eventually.holds("a running container", () -> ticks, Files::exists);
-        Freezer.of("/" + run.getFileName()).freeze();
+        freezeContainers(run);
         assertThat(findLeftovers(run)).contains("/sys/fs/cgroup", "java");
 
         Commands.run("kill", "-" + signal, Long.toString(process.pid())).must();
@@ -55,6 +53,19 @@ class SelfTestIT {
             Eventually.is("the leftovers", "", () -> findLeftovers(run));
         }
         assertThat(findLeftovers(run)).isEmpty();
+    }
+
+    @Test
+    void aKilledSupervisorIsNotBlamedOnTheServerAndLeavesNothingBehind() throws Exception {
+        Process process = start();
+        Path run = awaitRun();
+        freezeContainers(run);
+
+        process.children().forEach(ProcessHandle::destroyForcibly);
+
+        assertThat(process.inputReader().readAllAsString()).contains("has killed the self-test's nodes");
+        assertThat(process.waitFor()).isEqualTo(1);
+        Eventually.is("the leftovers", "", () -> findLeftovers(run));
     }
 
     @Test
@@ -138,6 +149,12 @@ class SelfTestIT {
 
     private Process start(String... arguments) throws IOException {
         return new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
+    }
+
+    private static void freezeContainers(Path run) throws IOException {
+        Path ticks = run.resolve("node-1/data/volumes/idle/_data/ticks");
+        Eventually.holds("a running container", () -> ticks, Files::exists);
+        Freezer.of("/" + run.getFileName()).freeze();
     }
 
     private Path awaitRun() {
