@@ -17,9 +17,8 @@ import java.util.stream.Stream;
 /// Limits how long Java's management beans wait for the address of this host, and keeps all lookups off the
 /// carriers of virtual threads.
 ///
-/// Ratis 3.3.0 asks the beans for the text in its lock file, and they go on if the lookup fails. On a host that is not
-/// in
-/// its own `/etc/hosts`, each silent name server would delay a manager's start by ten seconds.
+/// Ratis 3.3.0 asks the beans for the text in its lock file, and they go on if the lookup fails. On a host that is
+/// not in its own `/etc/hosts`, each silent name server would delay a manager's start by ten seconds.
 ///
 /// Java uses only the first provider on the class path, and dnsjava has one too. So this one is in the first jar
 /// (`findings/dnsjava-hides-other-resolver-providers.sh`).

@@ -38,8 +38,7 @@ public record DurableFile(Path path) {
     /// Replaces a small JSON document, also on a full disk.
     ///
     /// If there is no room for a second file, it overwrites the first sector of the existing one, padded with
-    blanks.
-    /// That needs no new block, except on a copy-on-write file system, and a disk writes one sector atomically.
+    /// blanks. That needs no new block, except on a copy-on-write file system, and a sector is written atomically.
     public void writeSmallJson(byte[] json) throws IOException {
         try {
             write(json);

@@ -42,7 +42,8 @@ class CopyTest extends OnOneEngine {
 
     @Test
     void anEditedResolverFileSurvivesAStartAndAnEmptiedOneIsWrittenAgain() throws Exception {
-        String edit = "cd /etc; cat resolv.conf; grep -q edited resolv.conf && : >resolv.conf || echo edited >resolv.conf";
+        String edit =
+                "cd /etc; cat resolv.conf; grep -q edited resolv.conf && : >resolv.conf || echo edited >resolv.conf";
         String original = docker("run", "--name", "resolver", "--network", "none", "busybox", "sh", "-c", edit);
 
         assertThat(docker("start", "-a", "resolver")).isEqualTo("edited\n");

@@ -147,8 +147,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
         progress.await("the task to be idle", () -> Files.readAllLines(members).size() == 1);
         Path process = Path.of("/proc", Files.readString(members).strip());
         LeaseExpiry.expireNetwork(new NetworkNamespace(process.resolve("ns/net")));
-        progress.await(
-                "the kernel to cut the task's network", () -> isOnlyFencedPortSilent(worker.address()));
+        progress.await("the kernel to cut the task's network", () -> isOnlyFencedPortSilent(worker.address()));
         if (!Files.exists(process)) {
             throw new IOException("the task's network was not cut before its process ended");
         }
