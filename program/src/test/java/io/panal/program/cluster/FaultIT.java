@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,22 +176,25 @@ class FaultIT {
     }
 
     @Test
-    void aManagerWithADamagedLogFetchesTheStateAgainAsANewMember() {
+    void aManagerWithADamagedLogFetchesTheStateAgainAsANewMember() throws IOException {
         String damaged = Cluster.otherManager(cluster.leader());
         create("--constraint", "node.hostname==" + damaged, "--replicas", "1");
         List<String> running = containers(damaged);
         String member = "tail -c +13 /var/lib/panal/swarm/raft/member";
         String before = place.inside(damaged, member).must();
 
-        place.inside(
-                        damaged,
-                        "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
-                                + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + toDaemon("KILL"))
-                .must();
+        // The task stays only if its daemon is back within three heartbeats.
+        place.withCpuPriority(() -> {
+            place.inside(
+                            damaged,
+                            "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
+                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + toDaemon("KILL"))
+                    .must();
 
-        Eventually.asserted(() -> {
-            assertThat(place.inside(damaged, member).must()).isNotEqualTo(before);
-            assertThat(place.panal(damaged, "service", "ls").must()).contains(NAME);
+            Eventually.asserted(() -> {
+                assertThat(place.inside(damaged, member).must()).isNotEqualTo(before);
+                assertThat(place.panal(damaged, "service", "ls").must()).contains(NAME);
+            });
         });
         place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
                 .must();
