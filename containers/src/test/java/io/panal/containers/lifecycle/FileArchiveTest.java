@@ -43,7 +43,8 @@ class FileArchiveTest {
     /// In a new process, which has loaded no class yet and has no temporary directory.
     @Test
     void theFirstArchiveUnderAnotherRootNeedsNoWarmUpOnDisk(@TempDir Path root) throws Exception {
-        Path program = Files.writeString(Files.createDirectory(root.resolve("bin")).resolve("ping"), "content");
+        Path program =
+                Files.writeString(Files.createDirectory(root.resolve("bin")).resolve("ping"), "content");
         FileCapabilities.write(bytes(program), NET_RAW);
         Files.createLink(root.resolve("bin/twin"), program);
         Files.createSymbolicLink(root.resolve("bin/link"), Path.of("ping"));
