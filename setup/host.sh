@@ -141,7 +141,8 @@ panal_needs() {
 
 # panal_mirror debian|debian-security: prints the address of this archive in the host's apt sources, or fails.
 panal_mirror() {
-    cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE "https?://[^ ]+/$1/?( |\$)" | head -n 1 | tr -d ' ' | grep .
+    # A missing file must not fail the pipe, because ./test has pipefail.
+    { cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null || :; } | grep -oE "https?://[^ ]+/$1/?( |\$)" | sed -n 1p | tr -d ' ' | grep .
 }
 
 # Prints apt's source of Debian 13, or of the suite PANAL_NEWER_SUITE, on this host's mirror.
