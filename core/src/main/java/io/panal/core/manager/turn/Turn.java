@@ -1,5 +1,6 @@
 package io.panal.core.manager.turn;
 
+import io.panal.core.decision.Decision;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -12,6 +13,7 @@ import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import io.panal.core.traffic.ErrorGate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,7 @@ public final class Turn {
     private final Moment moment;
     private final Names names;
     private final Limits limits;
+    private final List<Decision> decisions = new ArrayList<>();
     private int weight;
     private boolean postponed;
     private Collection<Id<Revision>> retried = List.of();
@@ -149,6 +152,16 @@ public final class Turn {
 
     public <T extends Stored<T>> void delete(Kind<T> kind, Id<T> id) {
         draft.delete(kind, id);
+    }
+
+    /// Notes a decision, which is logged and recorded if this turn is committed.
+    public void decide(Decision decision) {
+        decisions.add(decision);
+    }
+
+    /// Returns the decisions that the steps have noted, in their order.
+    public List<Decision> decisions() {
+        return List.copyOf(decisions);
     }
 
     public void apply(Plan plan) {

@@ -1,0 +1,20 @@
+package io.panal.core.decision;
+
+/// Says why a volume has changed its node. Only the sentence is stored, so a release may add constants.
+public enum VolumeReason {
+    USER("a user asked for it"),
+    DRAIN("its node is drained"),
+    NODE_DOWN("its node is down"),
+    DISK_FAILED("the disk of its node takes no writes"),
+    OWNER_RETURNED("the owner returned before a task had started on the standby");
+
+    private final String sentence;
+
+    VolumeReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    public String sentence() {
+        return sentence;
+    }
+}
